@@ -121,6 +121,7 @@ public final class JobRules {
         ShellDoubts.of(job, doubts);
         SecretUse.doubts(job, doubts);
         ParameterUse.doubts(job, doubts);
+        doubts.addAll(VariableWarnings.ofParameters(job));
         CredentialWarnings.of(job, doubts);
         return doubts.list();
     }

@@ -50,6 +50,17 @@ class SaveWarningsIT {
     }
 
     @Test
+    void variablesThatNoRunGetsAreAcceptedAndDaysAreNoChange() {
+        String job = job("'timeout':'1d12h','keep':{'age':'7d'}")
+                .replace("'true'", "'echo $DKRON_FROM_LOAD_ROWS $DKRON_PARAM_DAY','shell':'true'");
+
+        assertThat(dkron(job, "apply -f -")).contains("reads DKRON_FROM_LOAD_ROWS", "reads DKRON_PARAM_DAY");
+        assertThat(dkron(job, "apply -f -")).contains("unchanged").doesNotContain("updated");
+        assertThat(warnings(200, "PUT", PATH + "?strict", job)).contains("DKRON_FROM_LOAD_ROWS", "DKRON_PARAM_DAY");
+        assertThat(send(200, "GET", PATH, "").json().at("/keep/age").asText()).isEqualTo("168h");
+    }
+
+    @Test
     void noNodeAndNoMailServer() {
         String job = job("'tags':{'role':'mainframe:1'},'owner_email':'ops@example.com'");
         String applied = dkron(job, "apply -f -");

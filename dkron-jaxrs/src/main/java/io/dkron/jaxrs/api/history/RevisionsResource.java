@@ -14,6 +14,7 @@ import io.dkron.core.history.Revision;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.VariableWarnings;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.Problem;
@@ -146,6 +147,7 @@ public class RevisionsResource {
     private List<Problem> warnings(Call call, JobJson.Parsed parsed, Optional<Job> before, Job job) {
         List<Problem> warnings = new ArrayList<>(Warnings.of(parsed, job.state().next(), Offers.of(cluster, settings)));
         pipelines.ofEdit(before, job).ifPresent(warnings::add);
+        warnings.addAll(VariableWarnings.ofParents(job.definition()));
         warnings.addAll(pipelines.ofSave(call, job));
         warnings.addAll(taskExpiry.ofSave(job));
         return warnings;

@@ -11,6 +11,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.VariableWarnings;
 import io.dkron.core.problem.Problem;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
@@ -368,10 +369,19 @@ public class JobsResource {
                         ? ValidationAnswers.valid(
                                         call,
                                         checked.job(),
-                                        warnings(call, parsed, before, checked.job()),
+                                        checkWarnings(call, parsed, before, checked.job()),
                                         records.all(StoredKinds.CALENDARS))
                                 .build()
                         : OutcomeMapper.of(call, outcome, parsed.definition())));
+    }
+
+    /** {@code dkron apply} checks strictly, and without the parents that are in its files. Its save gets all warnings. */
+    private List<Problem> checkWarnings(Call call, JobJson.Parsed parsed, Optional<Job> before, Job job) {
+        List<Problem> warnings = warnings(call, parsed, before, job);
+        if (call.query().flag("strict")) {
+            warnings.removeAll(VariableWarnings.ofParents(job.definition()));
+        }
+        return warnings;
     }
 
     private List<Problem> warnings(Call call, JobJson.Parsed parsed, Optional<Job> before, Job job) {
@@ -379,6 +389,7 @@ public class JobsResource {
         Firings.idleWorkDay(job, records.all(StoredKinds.CALENDARS))
                 .ifPresent(text -> warnings.add(new Problem("schedule", text)));
         pipelines.ofEdit(before, job).ifPresent(warnings::add);
+        warnings.addAll(VariableWarnings.ofParents(job.definition()));
         warnings.addAll(pipelines.ofSave(call, job));
         warnings.addAll(taskExpiry.ofSave(job));
         return warnings;

@@ -10,6 +10,7 @@ import io.dkron.core.job.Join;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Problems;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -53,7 +54,23 @@ record PipelineWarnings(PipelineGraph graph, Predicate<Job> visible) {
                                 "timezone",
                                 each.name()
                                         + " has join_period, but its parents share no time zone: it is skipped until it has a timezone"));
+        job.definition().parents().stream()
+                .flatMap(name -> readable(name).stream())
+                .filter(PipelineWarnings::hasOnlyTasks)
+                .forEach(parent -> warnings.add(
+                        job.definition().parent().equals(Optional.of(parent.name())) ? "parent_job" : "needs",
+                        "the parent " + parent.name()
+                                + " only has tasks, and a task starts no followers: only a manual run of it does"));
+        warnings.addAll(new BranchWarnings(this::readable).of(job.definition()));
         return warnings.list();
+    }
+
+    private Optional<JobDefinition> readable(JobName name) {
+        return graph.jobs().apply(name).filter(visible).map(Job::definition);
+    }
+
+    private static boolean hasOnlyTasks(JobDefinition job) {
+        return job.isSet(JobFields.TASKS) && !job.startsByItself() && !job.isSet(JobFields.HOOK);
     }
 
     /** Parents with the same roots always end in the same chain run. */

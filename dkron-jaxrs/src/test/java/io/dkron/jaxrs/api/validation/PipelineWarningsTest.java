@@ -54,4 +54,55 @@ class PipelineWarningsTest extends PipelineFixture {
                 .asString()
                 .startsWith("revenue has join_period");
     }
+
+    @Test
+    void aParentThatOnlyHasTasksIsNamedIfItIsVisible() {
+        save("mails", "'schedule':'@manually','tasks':{}");
+        save("hidden", "'schedule':'@manually','tasks':{}");
+        save("mixed", atHour("2"), "'tasks':{}");
+        assertThat(warnings("log", "'parent_job':'mails'"))
+                .singleElement()
+                .asString()
+                .contains("mails only has tasks");
+        assertThat(warnings("log", "'parent_job':'hidden'")).isEmpty();
+        assertThat(warnings("log", "'parent_job':'mixed'")).isEmpty();
+        assertThat(warnings("log", "'parent_job':'not-stored'")).isEmpty();
+    }
+
+    @Test
+    void aJoinOfBranchesThatExcludeEachOtherNeedsOptional() {
+        save("all", "'needs':[{'job':'orders','when':{'mode':'all'}}]");
+        save("new", "'needs':[{'job':'orders','when':{'mode':['new','mixed']}}]");
+        save("mixed", "'needs':[{'job':'orders','when':{'mode':'mixed'}}]");
+        save("below", "'parent_job':'new'");
+        save("hidden", "'parent_job':'new'");
+        assertThat(warnings("join", "'needs':[{'job':'all'},{'job':'below'}]"))
+                .singleElement()
+                .asString()
+                .contains("all and below", "set optional");
+        assertThat(warnings("join", "'needs':[{'job':'all','optional':true},{'job':'new'}]"))
+                .hasSize(1);
+        assertThat(warnings("join", "'needs':[{'job':'all'},{'job':'new'}],'join':'any'"))
+                .isEmpty();
+        assertThat(warnings("join", "'needs':[{'job':'all'},{'job':'new','on':'always'}]"))
+                .isEmpty();
+        assertThat(warnings("join", "'needs':[{'job':'mixed'},{'job':'new'}]")).isEmpty();
+        assertThat(warnings("join", "'needs':[{'job':'all'},{'job':'hidden'}]")).isEmpty();
+        assertThat(warnings("join", "'needs':[{'job':'all','optional':true},{'job':'new','optional':true}]"))
+                .isEmpty();
+        assertThat(warnings("last", "'needs':[{'job':'join'},{'job':'all'}]")).isEmpty();
+    }
+
+    @Test
+    void aConditionOnAParameterOnlyBranchesIfItIsInherited() {
+        String inherited = "'parent_job':'prices','params':{'region':{'inherit':true}}";
+        assertThat(warnings("eu", inherited, "'when':{'region':'eu'}")).isEmpty();
+        save("us", inherited, "'when':{'region':'us'}");
+        assertThat(warnings("join", "'needs':[{'job':'eu'},{'job':'us'}]")).hasSize(1);
+        assertThat(warnings("us", "'parent_job':'prices','params':{'region':{'default':'us'}},'when':{'region':'us'}"))
+                .singleElement()
+                .asString()
+                .startsWith("when.region always sees");
+        assertThat(warnings("join", "'needs':[{'job':'eu'},{'job':'us'}]")).isEmpty();
+    }
 }
