@@ -281,6 +281,21 @@ final class ActiveRun implements JobRun {
         return strings(grant.object("upstream").object(app + "-" + parent));
     }
 
+    @Override
+    public Optional<String> parentState(String parent) {
+        return grant.object("parent_states").string(app + "-" + parent);
+    }
+
+    @Override
+    public Optional<String> chainRun() {
+        return grant.string("chain_run");
+    }
+
+    @Override
+    public Optional<Instant> previousScheduledAt() {
+        return grant.instant("previous_scheduled_at");
+    }
+
     private static Map<String, String> strings(JsonMap object) {
         Map<String, String> values = new LinkedHashMap<>();
         object.asMap().forEach((key, value) -> values.put(key, String.valueOf(value)));

@@ -29,6 +29,21 @@ public @interface DkronJob {
     /** Names of this application's jobs after whose success this one runs. */
     String[] after() default {};
 
+    /** Further parents, each with its conditions. */
+    DkronNeed[] needs() default {};
+
+    /**
+     * The values of its inherited parameters with which it follows its parents, each as {@code name=value}. A name that is
+     * listed several times may have any of these values.
+     */
+    String[] when() default {};
+
+    /** Whether a failure is tolerated: the followers go on, and the chain run can succeed. */
+    boolean allowFailure() default false;
+
+    /** The time after the start of its chain run by which it must have ended, such as {@code 4h}. */
+    String chainTimeout() default "";
+
     /** What happens to a run that is due while another has not ended. */
     Overlap overlap() default Overlap.ALLOW;
 

@@ -1,6 +1,7 @@
 package io.dkron.worker;
 
 import io.dkron.client.JsonMap;
+import io.dkron.core.time.GoDuration;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What the code says about a job; see {@link DkronJob} for the meanings. Immutable. A method throws {@link
@@ -21,18 +23,25 @@ import java.util.regex.Pattern;
 public final class JobDeclaration {
     private static final Pattern NAME = Pattern.compile("[a-z0-9_-]{1,128}");
     private static final Pattern DURATION = Pattern.compile("0|\\+?([0-9.]+(ns|us|µs|μs|ms|s|m|h))+");
-    private static final Set<String> DURATIONS = Set.of("timeout", "retry_delay", "retry_max_delay");
+    private static final Set<String> DURATIONS = Set.of("timeout", "retry_delay", "retry_max_delay", "chain_timeout");
 
     private final String name;
     private final List<String> parents;
+    private final List<JobNeed> needs;
     private final Map<String, Integer> pools;
     private final JsonMap fields;
     private final Optional<Type> payloadType;
 
     private JobDeclaration(
-            String name, List<String> parents, Map<String, Integer> pools, JsonMap fields, Optional<Type> payloadType) {
+            String name,
+            List<String> parents,
+            List<JobNeed> needs,
+            Map<String, Integer> pools,
+            JsonMap fields,
+            Optional<Type> payloadType) {
         this.name = name;
         this.parents = parents;
+        this.needs = needs;
         this.pools = pools;
         this.fields = fields;
         this.payloadType = payloadType;
@@ -44,7 +53,7 @@ public final class JobDeclaration {
             throw new IllegalArgumentException(
                     "the name of a job must be 1 to 128 of a-z, 0-9, _ and -, not \"" + name + "\"");
         }
-        return new JobDeclaration(name, List.of(), Map.of(), JsonMap.of(Map.of()), Optional.empty());
+        return new JobDeclaration(name, List.of(), List.of(), Map.of(), JsonMap.of(Map.of()), Optional.empty());
     }
 
     public JobDeclaration withSchedule(String schedule) {
@@ -57,7 +66,26 @@ public final class JobDeclaration {
 
     /** @param names of this application's jobs; this one runs after all have succeeded */
     public JobDeclaration withParents(String... names) {
-        return new JobDeclaration(name, List.of(names), pools, fields, payloadType);
+        return new JobDeclaration(name, List.of(names), needs, pools, fields, payloadType);
+    }
+
+    /** Parents with conditions, beside those of {@link #withParents}. */
+    public JobDeclaration withNeeds(JobNeed... needs) {
+        return new JobDeclaration(name, parents, List.of(needs), pools, fields, payloadType);
+    }
+
+    /** The job follows its parents only if this inherited parameter has one of these values. */
+    public JobDeclaration withWhen(String parameter, String... values) {
+        return with("when", fields.object("when").with(parameter, List.of(values)));
+    }
+
+    /** {@code false} is not declared, so it also works with servers that lack the field. */
+    public JobDeclaration withAllowFailure(boolean allowed) {
+        return with("allow_failure", allowed ? true : null);
+    }
+
+    public JobDeclaration withChainTimeout(Duration timeout) {
+        return with("chain_timeout", timeout);
     }
 
     /** Each run takes slots of the pool {@code APP-name}, so that the same code can run under several application names. */
@@ -69,7 +97,7 @@ public final class JobDeclaration {
         }
         Map<String, Integer> changed = new TreeMap<>(pools);
         changed.put(pool, slots);
-        return new JobDeclaration(name, parents, Collections.unmodifiableMap(changed), fields, payloadType);
+        return new JobDeclaration(name, parents, needs, Collections.unmodifiableMap(changed), fields, payloadType);
     }
 
     public JobDeclaration withOverlap(Overlap overlap) {
@@ -115,10 +143,13 @@ public final class JobDeclaration {
                 && value instanceof String text
                 && text.strip().equals("-");
         changed.put(field, off ? null : value);
+        if (DURATIONS.contains(field) && value instanceof String duration) {
+            changed.put(field, GoDuration.daysAsHours(duration)); // local mode and older servers know no days
+        }
         changed.values().removeIf(Objects::isNull);
         JsonMap next = JsonMap.of(changed);
         check(field, next.asMap().get(field));
-        return new JobDeclaration(name, parents, pools, next, payloadType);
+        return new JobDeclaration(name, parents, needs, pools, next, payloadType);
     }
 
     private void check(String field, Object value) {
@@ -152,6 +183,11 @@ public final class JobDeclaration {
         return parents;
     }
 
+    /** What {@link #withNeeds} declared. */
+    public List<JobNeed> needs() {
+        return needs;
+    }
+
     /** Whether the field {@code tasks} is declared. */
     public boolean takesTasks() {
         return fields.asMap().containsKey("tasks");
@@ -162,13 +198,13 @@ public final class JobDeclaration {
         return pools;
     }
 
-    /** The declared fields, without name, {@link #parents} and {@link #pools}. */
+    /** The declared fields, without name, {@link #parents}, {@link #needs} and {@link #pools}. */
     public JsonMap fields() {
         return fields;
     }
 
     JobDeclaration withPayloadType(Type type) {
-        return new JobDeclaration(name, parents, pools, fields, Optional.of(type));
+        return new JobDeclaration(name, parents, needs, pools, fields, Optional.of(type));
     }
 
     Optional<Type> payloadType() {
@@ -183,18 +219,22 @@ public final class JobDeclaration {
             pools.forEach((pool, slots) -> all.put(app + "-" + pool, slots));
             json = json.with("pools", all);
         }
-        List<String> jobs = parents.stream().map(parent -> app + "-" + parent).toList();
-        return switch (jobs.size()) {
-            case 0 -> json;
-            case 1 -> json.with("parent_job", jobs.get(0));
-            default ->
-                json.with("needs", jobs.stream().map(job -> Map.of("job", job)).toList());
-        };
+        if (parents.size() == 1 && needs.isEmpty()) {
+            return json.with("parent_job", app + "-" + parents.get(0));
+        }
+        List<JsonMap> entries = allNeeds().map(need -> need.toJson(app)).toList();
+        return entries.isEmpty() ? json : json.with("needs", entries);
+    }
+
+    /** Those of {@link #parents} too. */
+    Stream<JobNeed> allNeeds() {
+        return Stream.concat(parents.stream().map(JobNeed::of), needs.stream());
     }
 
     @Override
     public String toString() {
         JsonMap shown = fields.asMap().containsKey("params") ? fields.with("params", "hidden") : fields;
-        return name + " " + shown + (parents.isEmpty() ? "" : " after " + parents);
+        List<JobNeed> after = allNeeds().toList();
+        return name + " " + shown + (after.isEmpty() ? "" : " after " + after);
     }
 }

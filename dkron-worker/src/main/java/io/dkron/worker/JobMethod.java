@@ -10,6 +10,7 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -138,13 +139,45 @@ public final class JobMethod {
                 "schedule", job.schedule(),
                 "timezone", job.timezone(),
                 "timeout", job.timeout(),
+                "chain_timeout", job.chainTimeout(),
                 "description", job.description());
         JobDeclaration declaration = declaration(
                         new Elements(
                                 job.name(), job.fields(), texts, job.retries(), job.onLost(), List.of(job.pools())),
                         resolver)
-                .withParents(Arrays.stream(job.after()).map(resolver).toArray(String[]::new));
+                .withParents(Arrays.stream(job.after()).map(resolver).toArray(String[]::new))
+                .withNeeds(Arrays.stream(job.needs())
+                        .map(need -> need(need, resolver))
+                        .toArray(JobNeed[]::new));
+        if (job.when().length > 0) {
+            declaration = declaration.with("when", valuesByKey(job.when(), resolver));
+        }
+        if (job.allowFailure()) {
+            declaration = declaration.withAllowFailure(true);
+        }
         return job.overlap() == Overlap.ALLOW ? declaration : declaration.withOverlap(job.overlap());
+    }
+
+    private static JobNeed need(DkronNeed declared, UnaryOperator<String> resolver) {
+        JobNeed need = JobNeed.of(resolver.apply(declared.job())).on(resolver.apply(declared.on()));
+        for (Map.Entry<String, List<String>> entry :
+                valuesByKey(declared.when(), resolver).entrySet()) {
+            need = need.when(entry.getKey(), entry.getValue().toArray(String[]::new));
+        }
+        return declared.optional() ? need.optional() : need;
+    }
+
+    private static Map<String, List<String>> valuesByKey(String[] when, UnaryOperator<String> resolver) {
+        Map<String, List<String>> values = new LinkedHashMap<>();
+        for (String entry : when) {
+            String[] parts = resolver.apply(entry).split("=", 2);
+            // "mode = all" would wait for the value " all", and leave the job out without a failure.
+            if (parts.length < 2 || !parts[0].matches("[\\w-]+")) {
+                throw new IllegalArgumentException("when must be written as key=value, not \"" + entry + "\"");
+            }
+            values.computeIfAbsent(parts[0], key -> new ArrayList<>()).add(parts[1]);
+        }
+        return values;
     }
 
     private JobDeclaration declaration(DkronTask task, UnaryOperator<String> resolver) {

@@ -141,7 +141,7 @@ public final class JobRegistry {
         List<JobDeclaration> all =
                 jobs.values().stream().map(Entry::declaration).toList();
         for (JobDeclaration job : all) {
-            for (String parent : job.parents()) {
+            for (String parent : job.allNeeds().map(JobNeed::job).toList()) {
                 if (!jobs.containsKey(parent)) {
                     throw new IllegalArgumentException(
                             "job " + job.name() + " runs after " + parent + ", but the jobs are " + jobs.keySet());

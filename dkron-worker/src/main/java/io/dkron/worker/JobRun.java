@@ -62,6 +62,27 @@ public interface JobRun {
      */
     Map<String, String> parentResult(String parent);
 
+    /**
+     * The state of a direct parent when this run was accepted: {@code success}, {@code failed}, {@code tolerated},
+     * {@code skipped}, {@code not_reached}, {@code not_needed}, {@code cancelled}, {@code unknown} or {@code pending}. Empty for
+     * any other job, and with a server that is too old to tell.
+     *
+     * @param parent its name as in {@link DkronJob#after}
+     */
+    default Optional<String> parentState(String parent) {
+        return Optional.empty();
+    }
+
+    /** The id of the chain run that this run is a step of; empty outside one, and with a server that is too old to tell. */
+    default Optional<String> chainRun() {
+        return Optional.empty();
+    }
+
+    /** The scheduled instant before {@link #scheduledAt}; empty if there is none, and with a server that is too old to tell. */
+    default Optional<Instant> previousScheduledAt() {
+        return Optional.empty();
+    }
+
     /** The run's output, which people can watch live. The last 256 KiB are kept. It needs no flush and no close. */
     PrintWriter output();
 

@@ -64,6 +64,45 @@ class DeclarationsTest {
                         {"name":"mail","overlap":"queue_one","needs":[{"job":"b-invoices"},{"job":"b-fetch-rates"}]}"""));
     }
 
+    static class Branches {
+        @DkronJob(
+                after = "fetch-rates",
+                needs =
+                        @DkronNeed(
+                                job = "invoices",
+                                when = {"mode=new", "mode=a=b"},
+                                optional = true),
+                when = "dry=false",
+                allowFailure = true,
+                chainTimeout = "1d12h")
+        void check() {}
+    }
+
+    @Test
+    void conditionsAreDeclaredWithTheFullNamesOfParents() {
+        jobs.addAnnotated(new Branches());
+        assertThatIllegalArgumentException().isThrownBy(jobs::declarations).withMessageContaining("runs after");
+
+        assertThat(jobs.addAnnotated(new Billing()).declarations())
+                .map(job -> job.toJson("b"))
+                .contains(JsonMap.parse("""
+                        {"name":"check","when":{"dry":["false"]},"allow_failure":true,"chain_timeout":"36h",
+                         "needs":[{"job":"b-fetch-rates"},
+                                  {"job":"b-invoices","on":"success","when":{"mode":["new","a=b"]},"optional":true}]}"""));
+    }
+
+    @Test
+    void aConditionWithSpacesAroundItsSignIsRefused() {
+        Object spaced = new Object() {
+            @DkronJob(when = "mode = all")
+            void check() {}
+        };
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> jobs.addAnnotated(spaced))
+                .withMessageContaining("key=value");
+    }
+
     @Test
     void anOverridingMethodIsCalledAndItsExceptionIsNotWrapped() {
         JobHandler handler = jobs.addAnnotated(new Billing()).handler("fetch-rates");

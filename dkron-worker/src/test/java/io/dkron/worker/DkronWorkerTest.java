@@ -9,6 +9,7 @@ import io.dkron.client.DkronException;
 import io.dkron.client.JsonMap;
 import io.dkron.worker.DkronWorker.Status;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -334,5 +335,19 @@ class DkronWorkerTest {
 
         assertThat(new ActiveRun("billing", older).scheduledDate()).isEqualTo("2030-01-03");
         assertThat(new ActiveRun("billing", newer).scheduledDate()).isEqualTo("2030-01-03");
+    }
+
+    @Test
+    void theContextOfARunIsEmptyUnlessTheServerSendsIt() {
+        JobRun older = new ActiveRun("billing", JsonMap.of(Map.of()));
+        JobRun newer = new ActiveRun("billing", JsonMap.parse("""
+                {"chain_run":"17","previous_scheduled_at":"2030-01-02T23:00:00Z",
+                 "parent_states":{"billing-find":"tolerated"}}"""));
+
+        assertThat(List.of(older.chainRun(), older.previousScheduledAt(), older.parentState("find")))
+                .allMatch(Optional::isEmpty);
+        assertThat(newer.chainRun()).contains("17");
+        assertThat(newer.previousScheduledAt()).contains(Instant.parse("2030-01-02T23:00:00Z"));
+        assertThat(newer.parentState("find")).contains("tolerated");
     }
 }

@@ -151,7 +151,13 @@ class DeploymentsTest {
                         fields.put(name, JobFields.named(name).orElseThrow().exampleJson()));
         fields.keySet()
                 .removeAll(List.of(
-                        "exclude", "only", "parent_job", "needs", "join", "join_period")); // they name other things
+                        "exclude",
+                        "only",
+                        "parent_job",
+                        "needs",
+                        "join",
+                        "join_period",
+                        "when")); // they name other things
         String declaration = new String(Json.write(fields), StandardCharsets.UTF_8);
         assertThat(old.register("1", declaration)).isInstanceOf(Outcome.Reply.class);
         bench.restart(Reason.NO_LEADER);

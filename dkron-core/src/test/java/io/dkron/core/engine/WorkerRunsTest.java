@@ -9,8 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.WorkerClaim;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.Need;
 import io.dkron.core.json.Json;
 import io.dkron.core.worker.WorkerRequest.Kind;
 import java.time.Duration;
@@ -111,6 +114,22 @@ class WorkerRunsTest {
                 .containsEntry("scheduled_date", "2026-02-28")
                 .containsEntry("timezone", "Pacific/Pago_Pago")
                 .containsEntry("params", Map.of("region", "us"));
+    }
+
+    @Test
+    void branchesCanBeDeclared() {
+        a.register(
+                "1",
+                MAIL,
+                "{'name':'log','needs':[{'job':'shop-mail','when':{'sent':'yes'},'optional':true}],"
+                        + "'params':{'dry':{'inherit':true,'default':'no'}},'when':{'dry':'no'},"
+                        + "'allow_failure':true,'chain_timeout':'1d'}");
+
+        JobDefinition log = bench.job("shop-log").definition();
+        assertThat(log.needs()).singleElement().matches(Need::optional);
+        assertThat(log.get(JobFields.WHEN).allowed()).containsOnlyKeys("dry");
+        assertThat(log.get(JobFields.ALLOW_FAILURE)).isTrue();
+        assertThat(log.get(JobFields.CHAIN_TIMEOUT)).isEqualTo("24h");
     }
 
     @Test

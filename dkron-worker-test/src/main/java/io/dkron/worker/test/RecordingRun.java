@@ -78,6 +78,12 @@ final class RecordingRun implements JobRun {
         return input.parentResults().getOrDefault(parent, Map.of());
     }
 
+    /** Only successes start followers here. */
+    @Override
+    public Optional<String> parentState(String parent) {
+        return input.parentResults().containsKey(parent) ? Optional.of("success") : Optional.empty();
+    }
+
     @Override
     public PrintWriter output() {
         return new PrintWriter(printed);

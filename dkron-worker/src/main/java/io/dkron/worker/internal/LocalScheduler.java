@@ -116,6 +116,9 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
             if (!job.pools().isEmpty()) {
                 ignored.add("pools");
             }
+            if (!job.needs().isEmpty()) {
+                ignored.add("needs");
+            }
             job.fields().object("tasks").asMap().keySet().stream()
                     .filter(key -> !key.equals("parallel"))
                     .forEach(key -> ignored.add("tasks." + key));
@@ -246,6 +249,8 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
     private JsonMap grant(PendingRun run) {
         Map<String, Object> upstream = new HashMap<>();
         run.plan.parentResults().forEach((parent, result) -> upstream.put(app + "-" + parent, result));
+        Map<String, Object> states = new HashMap<>();
+        upstream.keySet().forEach(parent -> states.put(parent, "success")); // nothing else starts followers here
         JsonMap grant = JsonMap.of(Map.of(
                         "id", run.id(),
                         "method", run.plan.declaration().name(),
@@ -257,6 +262,7 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
                         "timeout_ms", run.duration("timeout").toMillis(),
                         "params", run.plan.params(),
                         "upstream", upstream))
+                .with("parent_states", states)
                 .with("last_attempt", !run.plan.retriesAfter(run.attempt));
         return run.plan
                 .task()

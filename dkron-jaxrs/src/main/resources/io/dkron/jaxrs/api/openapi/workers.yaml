@@ -267,6 +267,15 @@ components:
         timeout_ms: {type: integer, description: 0 for no limit, format: int64}
         params: {type: object, additionalProperties: {type: string}}
         upstream: {type: object, additionalProperties: {type: object, additionalProperties: {type: string}}}
+        chain_run: {type: string, description: absent outside a chain run}
+        previous_scheduled_at:
+          type: string
+          format: date-time
+          description: the scheduled instant before scheduled_at; absent if there is none
+        parent_states:
+          type: object
+          additionalProperties: {type: string}
+          description: the state of each direct parent, by job; absent if there is none
         task:
           type: object
           properties:

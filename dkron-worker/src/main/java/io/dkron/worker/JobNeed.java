@@ -1,0 +1,50 @@
+package io.dkron.worker;
+
+import io.dkron.client.JsonMap;
+import java.util.List;
+import java.util.Map;
+
+/** A parent with conditions, for {@link JobDeclaration#withNeeds}; see {@link DkronNeed} for the meanings. Immutable. */
+public final class JobNeed {
+    private final String job;
+
+    /** Only those that are set, since older servers refuse keys that they do not know. */
+    private final JsonMap keys;
+
+    private JobNeed(String job, JsonMap keys) {
+        this.job = job;
+        this.keys = keys;
+    }
+
+    /** @param job the name of one of this application's jobs, which must succeed */
+    public static JobNeed of(String job) {
+        return new JobNeed(job, JsonMap.of(Map.of()));
+    }
+
+    /** @param condition {@code success}, {@code failure} or {@code always} */
+    public JobNeed on(String condition) {
+        return new JobNeed(job, keys.with("on", condition));
+    }
+
+    /** The parent's result must have one of these values for the key. */
+    public JobNeed when(String key, String... values) {
+        return new JobNeed(job, keys.with("when", keys.object("when").with(key, List.of(values))));
+    }
+
+    public JobNeed optional() {
+        return new JobNeed(job, keys.with("optional", true));
+    }
+
+    public String job() {
+        return job;
+    }
+
+    JsonMap toJson(String app) {
+        return keys.with("job", app + "-" + job);
+    }
+
+    @Override
+    public String toString() {
+        return job;
+    }
+}
