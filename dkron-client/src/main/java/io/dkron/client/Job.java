@@ -1,6 +1,8 @@
 package io.dkron.client;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -37,6 +39,21 @@ public final class Job {
 
     public Job withDisabled(boolean disabled) {
         return with("disabled", disabled);
+    }
+
+    /** The job follows its parents only if this inherited parameter has one of these values. */
+    public Job withWhen(String parameter, String... values) {
+        return with("when", fields.object("when").with(parameter, List.of(values)));
+    }
+
+    /** Whether a failure is tolerated: the followers go on, and the chain run can succeed. */
+    public Job withAllowFailure(boolean allowed) {
+        return with("allow_failure", allowed);
+    }
+
+    /** The job must have ended this long after its chain run, or the resume, began. */
+    public Job withChainTimeout(Duration timeout) {
+        return with("chain_timeout", timeout);
     }
 
     public String name() {
