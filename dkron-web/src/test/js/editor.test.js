@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadWords, useSampleJobFields } from './support.js';
 import { Draft } from '../../main/webapp/assets/js/editor-draft.js';
+import { whenFrom, whenRows } from '../../main/webapp/assets/js/editor-conditions.js';
 import { CONTROLS, PRESETS } from '../../main/webapp/assets/js/editor-controls.js';
 import { controlKind, keyLabel, settingsSummary, summaryOf, withLabels } from '../../main/webapp/assets/js/editor-layout.js';
 import { Check } from '../../main/webapp/assets/js/editor-check.js';
@@ -146,3 +147,11 @@ for (const [refused, missing] of [['/v1/jobs', 'schedule'], ['/v1/members', 'tar
         assert.deepEqual([waiting.length, asked.length], [0, 4]);
     });
 }
+
+test('a condition has a row for each value, and loses none', () => {
+    const rows = [['mode', 'a, b'], ['mode', ''], ['__proto__', 'x']];
+
+    assert.deepEqual(whenRows(whenFrom([...rows, ['', '']])), rows);
+    assert.deepEqual(whenRows({ dry: false }), [['dry', 'false']]);
+    assert.equal(whenFrom([['', '']]), undefined);
+});

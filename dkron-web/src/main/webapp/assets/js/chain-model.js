@@ -1,7 +1,7 @@
 // The parents and the followers of a job. Pure.
 
 /**
- * @typedef {{job: string, on?: string}} Need
+ * @typedef {{job: string, on?: string, when?: Record<string, string[]>|null, optional?: boolean}} Need
  * @typedef {{job: string, parents: string[], jobs: {name: string}[]}} Chain
  */
 

@@ -10,6 +10,7 @@ import { LONGEST, code, fact, pairs, parentLinks } from './facts.js';
 import { icon } from './icons.js';
 import { masked } from './installed.js';
 import { jobFields, shownFields } from './job-fields.js';
+import { whenTerms } from './need-words.js';
 import { note } from './news.js';
 import { instant } from './time.js';
 import { say, sayCount } from './words.js';
@@ -88,6 +89,8 @@ function rowsOf(field, job, schedule) {
             return row(label, bdi(value, { class: 'mono' }), schedule?.description && schedule.description !== value ? bdi(schedule.description, { class: 'muted below' }) : null);
         case 'needs':
             return row(job.parent_job ? label : say('fact.parent'), parentLinks({ needs: value, join: job.join }));
+        case 'when':
+            return row(label, whenTerms(value).map((term) => el('div', {}, bdi(term, { class: 'mono' }))));
         default:
             return row(label, valueNodes(field, value, job.timezone));
     }

@@ -3,6 +3,7 @@
 import { jobPage } from './address.js';
 import { joinTag, mapFrom, mapOf, partTag, rowFaults } from './definition.js';
 import { bdi, el, setChildren } from './dom.js';
+import { needs, when } from './editor-conditions.js';
 import { ConfigForm, ProcessorsForm, executorField } from './editor-config.js';
 import { areaField, choiceField, jsonField, rowsField, switchField, textField, timeField } from './editor-fields.js';
 import { controlKind, settingsSummary, summaryOf, withLabels } from './editor-layout.js';
@@ -58,6 +59,8 @@ export const CONTROLS = {
     choice,
     overlap,
     records,
+    needs,
+    when,
     parameters,
     object,
     timezone,
@@ -144,7 +147,7 @@ function choice({ draft, path, about, schema }) {
 /** @param {Request} request */
 function records(request) {
     const keys = request.schema.items?.keys ?? [];
-    const columns = keys.map((key) => ({ ...key, source: sourceOf(request.draft, key.format), placeholder: key.format === 'condition' ? 'success' : undefined }));
+    const columns = keys.map((key) => ({ ...key, source: sourceOf(request.draft, key.format) }));
     return { field: listRows(request, columns, (item) => keys.map(({ name }) => String(mapOf(item)[name] ?? '')),
         (cells) => Object.fromEntries(keys.map(({ name }, i) => [name, cells[i]]).filter(([, cell]) => cell !== ''))) };
 }

@@ -190,12 +190,12 @@ function showButton(inputs, label) {
 }
 
 /**
- * Rows of short texts. Enter adds a row.
+ * Rows of short texts. Enter adds a row. below draws controls for what a row holds after its texts.
  * @param {Options & {columns: Column[], read: () => string[][], write: (rows: string[][]) => void,
- *     faults?: (rows: string[][]) => {row: number, fault: string}[]}} options
+ *     below?: (row: any[], changed: () => void) => Node, faults?: (rows: string[][]) => {row: number, fault: string}[]}} options
  */
 export function rowsField(options) {
-    const { place, label, help, columns, read, write: save, faults = () => [], add, secret = false } = options;
+    const { place, label, help, columns, read, write: save, faults = () => [], below, add, secret = false } = options;
     let rows = [];
     let told = '';
     let saving = false; // ignore our own change of the draft: drawing again would lose the focus
@@ -259,7 +259,8 @@ export function rowsField(options) {
                 }
                 return column.source ? el('div', { class: 'combobox' }, input, combobox(input, column.source)) : input;
             }),
-            el('button', { type: 'button', class: 'icon-button', 'aria-label': say('editor.remove', row[0] || String(at + 1)), title: say('editor.removeRow'), on: { click: () => remove(at) } }, icon('close')))));
+            el('button', { type: 'button', class: 'icon-button', 'aria-label': say('editor.remove', row[0] || String(at + 1)), title: say('editor.removeRow'), on: { click: () => remove(at) } }, icon('close')),
+            below?.(row, changed))));
     }
     /** The faults of the rows as sentences; empty if there are none. */
     made.own = () => faults(rows).map(({ row, fault }) => say(`editor.row.${fault}`, row + 1, rows[row][0])).join(' ');

@@ -23,6 +23,12 @@ export function controlKind({ type, format = '', choices, keys, items }) {
     if (choices) {
         return 'choice';
     }
+    if (items?.format === 'one-or-many') {
+        return 'when';
+    }
+    if (items?.keys?.some(({ name }) => name === 'optional')) {
+        return 'needs';
+    }
     if (type === 'object') {
         return keys ? 'object' : items?.type === 'string' ? 'map' : 'json';
     }

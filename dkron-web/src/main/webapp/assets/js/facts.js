@@ -3,6 +3,7 @@
 import { jobPage } from './address.js';
 import { needsOf } from './chain-model.js';
 import { bdi, el, longText } from './dom.js';
+import { needTerms } from './need-words.js';
 import { say } from './words.js';
 
 export const LONGEST = 2000;
@@ -27,8 +28,8 @@ export function code(text) {
     return el('pre', { tabindex: '0' }, longText(String(text), LONGEST, say('showAll')));
 }
 
-/** Links to the parents of a job, each with its condition unless that is success. @param {{parent_job?: string, needs?: unknown, join?: string}} job */
+/** Links to the parents of a job, each with its conditions. @param {{parent_job?: string, needs?: unknown, join?: string}} job */
 export function parentLinks(job) {
-    return needsOf(job).map(({ job: name, on = 'success' }, i) => [i === 0 ? null : job.join === 'any' ? ` ${say('chain.or')} ` : ', ',
-        el('a', { href: jobPage(name) }, bdi(name)), on === 'success' ? null : [' (', bdi(on), ')']]);
+    return needsOf(job).map((need, i) => [i === 0 ? null : job.join === 'any' ? ` ${say('chain.or')} ` : ', ',
+        el('a', { href: jobPage(need.job) }, bdi(need.job)), needTerms(need).length === 0 ? null : [' (', bdi(needTerms(need).join(', ')), ')']]);
 }

@@ -113,7 +113,14 @@ class JobFieldsIT {
                         "{'schedule':'@manually'}",
                         List.of(
                                 text("parent_job", "each-first"),
-                                cells("needs", "each-second (failure)", "each-second", "failure"),
+                                new Row(
+                                        "needs",
+                                        JobFieldsIT::addNeed,
+                                        "each-second (failure, mode=a, optional)",
+                                        at -> at.getByLabel("Remove each-second")
+                                                .press("Enter")),
+                                box("allow_failure", "Allow failure", "yes"),
+                                text("chain_timeout", "1d12h", "36h"),
                                 choice("join", "Any one parent", "All parents"),
                                 choice("concurrency", "Skip the run", "Start anyway"),
                                 choice("executor", "shell", "none: every run fails"))),
@@ -121,8 +128,9 @@ class JobFieldsIT {
                         "{'schedule':'@yearly'}",
                         List.of(keys("tasks", "Tasks at once: 5Open tasks at most: 1000000", "5"))),
                 new Case(
-                        "{'parent_job':'each-first','executor':'other'}",
+                        "{'parent_job':'each-first','executor':'other','params':{'mode':{'default':'a'}}}",
                         List.of(
+                                cells("when", "mode=a", "mode", "a"),
                                 text("schedule", "@daily", "@dailyevery day at 00:00"),
                                 cells("executor_config", "orders", "topic", "orders"),
                                 choice("join_period", "The same day", "Not set"))));
@@ -192,7 +200,8 @@ class JobFieldsIT {
         api.save(json("""
                 {'name':'each-field','schedule':'@manually','overlap':'skip','keep_logs':{},'retry_max_delay':'',
                  'description':'a\\r\\nb','starts_at':'2090-01-01T00:00:00.5Z','processors':{'log':{}},
-                 'needs':[{'job':'each-first','on':'exit:3'}],'metadata':{'empty':''},
+                 'needs':[{'job':'each-first','on':'exit:3','when':{'a':['x, y','','1\\n2'],'b':true},'optional':true}],
+                 'when':{'n':[1,2]},'metadata':{'empty':''},
                  'params':{'n':{'type':'integer','default':9007199254740991}},'executor':'shell',
                  'executor_config':{'command':'true','shell':'1','env':{'A':'x,B=y'},'env_secrets':{'S':'each-secret'}}}"""));
         assertThatTheEditorKeepsTheJob();
@@ -308,6 +317,14 @@ class JobFieldsIT {
 
     private static void removeRow(Locator field) {
         field.locator("button[aria-label^=Remove]").press("Enter");
+    }
+
+    private static void addNeed(Locator field) {
+        addRow(field, "each-second", "failure");
+        field.getByText("Require a result").press("Enter");
+        field.getByLabel("Key, row 1").fill("mode");
+        field.getByLabel("Value, row 1").fill("a");
+        field.getByLabel("Optional").press("Space");
     }
 
     private static void addProcessor(Locator field) {
