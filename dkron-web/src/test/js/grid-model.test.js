@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cellOf, columnsOf, instantsOf, newestUndone, perDay, wholeDays, withStepTimes } from '../../main/webapp/assets/js/grid-model.js';
+import { cellOf, columnsOf, instantsOf, newestUndone, perDay, shownState, wholeDays, withStepTimes } from '../../main/webapp/assets/js/grid-model.js';
 
 const row = (name, ...instants) => ({ name, timezone: 'Europe/Berlin', instants: instants.map(([at, day]) => ({ at, day, state: 'success' })) });
 
@@ -58,4 +58,12 @@ test('a cell has the times of its step, which the graph and the timeline show', 
     const job = every(1440, 2, { 0: { chain_run: 'c', groups: ['7'], started_at: 'process' }, 1: { chain_run: 'c', groups: ['8'], started_at: 'process' } });
     const [{ instants }] = withStepTimes([job], [{ id: 'c', jobs: [{ name: 'load', group: '7', started_at: 'step', finished_at: 'end' }] }]);
     assert.deepEqual(instants.map((verdict) => verdict.started_at), ['step', 'process']);
+});
+
+test('a tolerated failure shows in the cell of its day, and leaves nothing undone', () => {
+    const instants = [{ state: 'success' }, { state: 'success', reason: 'tolerated' }].map((verdict, i) => ({ at: `2026-03-02T0${i}:00:00Z`, day: '2026-03-02', ...verdict }));
+    const { verdict, count } = cellOf(instants);
+
+    assert.deepEqual([shownState(verdict), count], ['tolerated', 1]);
+    assert.equal(newestUndone([{ name: 'a', timezone: 'UTC', instants }]), undefined);
 });

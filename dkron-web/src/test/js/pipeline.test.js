@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { byDay } from '../../main/webapp/assets/js/backfill-calendar.js';
 import { followers } from '../../main/webapp/assets/js/chain-model.js';
-import { drawableLevels, notableRun, stepsOf, timingsOf } from '../../main/webapp/assets/js/pipeline-model.js';
+import { drawableLevels, notableRun, notableStep, stepsOf, timingsOf, withStepStates } from '../../main/webapp/assets/js/pipeline-model.js';
 
 const time = (ms) => (ms === undefined ? undefined : new Date(ms).toISOString());
 const step = (name, parents, start, end, more = {}) => (
@@ -54,4 +54,11 @@ test('the followers of a job are neither it nor its parents', () => {
 test('instants belong to their day in the zone of the job', () => {
     const days = byDay(['14', '15', '16'].map((hour) => ({ at: `2026-02-28T${hour}:00:00Z` })), 'Asia/Tokyo');
     assert.deepEqual([...days].map(([date, list]) => [date, list.length]), [['2026-02-28', 1], ['2026-03-01', 2]]);
+});
+
+test('neither a tolerated failure nor an untaken branch is what broke a chain run', () => {
+    const run = withStepStates({ jobs: [{ name: 'a', state: 'failed', tolerated: true }, { name: 'b', state: 'not_reached', needed: false }, { name: 'c', state: 'failed' }] });
+
+    assert.deepEqual(run.jobs.map(({ state }) => state), ['tolerated', 'not_needed', 'failed']);
+    assert.equal(notableStep(run).name, 'c');
 });

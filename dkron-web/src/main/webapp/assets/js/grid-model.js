@@ -14,7 +14,12 @@ const MAX_PER_DAY = 288; // every five minutes; a response must hold a whole day
 const FORGOTTEN = ['expired', 'no-record'];
 const DONE = ['success', 'not_needed'];
 /** The worst comes last. Causes rank above their effects. */
-const SEVERITY = ['not_needed', 'success', 'waiting', 'running', 'unknown', 'stale', 'not_reached', 'cancelled', 'missed', 'failed'];
+const SEVERITY = ['not_needed', 'success', 'tolerated', 'waiting', 'running', 'unknown', 'stale', 'not_reached', 'cancelled', 'missed', 'failed'];
+
+/** A tolerated failure is done, but must not look like a success. @param {Verdict} verdict */
+export function shownState({ state, reason }) {
+    return state === 'success' && reason === 'tolerated' ? 'tolerated' : state;
+}
 
 /**
  * The first of the worst. A state of a newer server counts as unknown.
@@ -23,7 +28,7 @@ const SEVERITY = ['not_needed', 'success', 'waiting', 'running', 'unknown', 'sta
  * @returns {T|undefined}
  */
 function worstOf(verdicts) {
-    const rank = (/** @type {T} */ { state }) => SEVERITY.indexOf(SEVERITY.includes(state) ? state : 'unknown');
+    const rank = (/** @type {T} */ verdict) => SEVERITY.indexOf(SEVERITY.includes(verdict.state) ? shownState(verdict) : 'unknown');
     return [...verdicts].sort((a, b) => rank(b) - rank(a))[0];
 }
 
@@ -35,7 +40,7 @@ export function timesOf(verdicts) {
 /** What a cell shows: the worst of its verdicts, and how many have that state. @param {Verdict[]} verdicts at least one */
 export function cellOf(verdicts) {
     const verdict = /** @type {Verdict} */ (worstOf(verdicts));
-    return { verdict, count: verdicts.filter(({ state }) => state === verdict.state).length };
+    return { verdict, count: verdicts.filter((each) => shownState(each) === shownState(verdict)).length };
 }
 
 /**

@@ -1,6 +1,7 @@
 // The graph of a pipeline: a card for each job and an arrow from each parent, placed by dagre. It can be zoomed and dragged.
 
 import { el, setChildren, setText } from './dom.js';
+import { needTerms } from './need-words.js';
 import { drawableLevels } from './pipeline-model.js';
 import { took } from './pipeline-runs.js';
 import { lookOf, statusIcon, statusWord } from './status.js';
@@ -13,7 +14,7 @@ import { say, sayCount } from './words.js';
 
 const SPACING = { nodesep: 14, edgesep: 8, ranksep: 36, marginx: 16, marginy: 16 };
 const USUAL_CARD = { width: 200, height: 80 }; // with its gaps
-const CONDITION_LABEL = { width: 44, height: 14, labelpos: 'c' };
+const LABEL = { charWidth: 7, lineHeight: 14, maxChars: 24, maxLines: 3 };
 const READABLE_SCALE = 0.7;
 const MAX_SCALE = 2;
 const ZOOM_STEP = 1.25;
@@ -107,8 +108,8 @@ export class PipelineGraph {
         const graph = new this.#dagre.graphlib.Graph().setGraph({ rankdir, ...SPACING });
         const id = (/** @type {string} */ name) => `job ${name}`; // dagre keeps ids in plain objects, where "constructor" is taken
         this.#cards.forEach((card, name) => graph.setNode(id(name), { width: card.offsetWidth, height: card.offsetHeight }));
-        steps.forEach(({ name, needs }) => needs.filter(({ job }) => this.#cards.has(job)).forEach(({ job, on = 'success' }) => {
-            graph.setEdge(id(job), id(name), { from: job, to: name, on, ...(on === 'success' ? {} : CONDITION_LABEL) });
+        steps.forEach(({ name, needs }) => needs.filter(({ job }) => this.#cards.has(job)).forEach((need) => {
+            graph.setEdge(id(need.job), id(name), { from: need.job, to: name, optional: need.optional, ...edgeLabel(needTerms(need)) });
         }));
         this.#dagre.layout(graph);
         this.#cards.forEach((card, name) => {
@@ -155,25 +156,33 @@ function fillCard(card, step, selected, href) {
     step.suspended ? el('span', { class: 'flow-detail muted' }, statusWord('suspended')) : []]);
 }
 
+/** The lines on an arrow, and the room that dagre leaves for them. The step's panel has what is cut. @param {string[]} terms */
+function edgeLabel(terms) {
+    const { charWidth, lineHeight, maxChars, maxLines } = LABEL;
+    const lines = (terms.length > maxLines ? [...terms.slice(0, maxLines - 1), '\u2026'] : terms)
+        .map((term) => (term.length > maxChars ? `${term.slice(0, maxChars - 1)}\u2026` : term));
+    return { lines, width: charWidth * Math.max(0, ...lines.map(({ length }) => length)), height: lineHeight * lines.length, labelpos: 'c' };
+}
+
 /**
- * A curve through dagre's points, between the middles of two cards' sides. A condition other than success is dashed and named.
- * @param {Point & {points: Point[], from: string, to: string, on: string}} edge
+ * A curve through dagre's points, between the middles of two cards' sides. One with conditions is dashed, an optional one dotted.
+ * @param {Point & {points: Point[], from: string, to: string, lines: string[], optional?: boolean}} edge
  * @param {Point & {width: number, height: number}} parent
  * @param {Point & {width: number, height: number}} dependent
  * @param {boolean} across whether the graph runs from left to right
  */
-function arrow({ points, from, to, on, x, y }, parent, dependent, across) {
+function arrow({ points, from, to, lines, optional, x, y }, parent, dependent, across) {
     const side = (/** @type {typeof parent} */ card, /** @type {number} */ sign) => (across
         ? { x: card.x + sign * card.width / 2, y: card.y } : { x: card.x, y: card.y + sign * card.height / 2 });
     const end = side(dependent, -1);
-    const way = [side(parent, 1), ...(points.length === 3 && on === 'success' ? [] : points.slice(1, -1)), end];
+    const way = [side(parent, 1), ...(points.length === 3 && lines.length === 0 ? [] : points.slice(1, -1)), end];
     const curves = way.slice(1).map((b, i) => {
         const a = way[i];
         const middle = { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
         return `C${across ? [middle.x, a.y, middle.x, b.y] : [a.x, middle.y, b.x, middle.y]} ${b.x},${b.y}`;
     });
     return svg('g', { class: 'flow-arrow', 'data-from': from, 'data-to': to },
-        svg('path', { d: `M${way[0].x},${way[0].y}${curves.join('')}`, class: on === 'success' ? 'line-solid' : 'line-dashed' }),
+        svg('path', { d: `M${way[0].x},${way[0].y}${curves.join('')}`, class: optional ? 'line-dotted' : lines.length === 0 ? 'line-solid' : 'line-dashed' }),
         svg('path', { d: `M${end.x},${end.y}${across ? 'l-6 -4v8z' : 'l-4 -6h8z'}` }),
-        on === 'success' ? null : svg('text', { x, y }, on));
+        lines.map((line, i) => svg('text', { x, y: y + (i - (lines.length - 1) / 2) * LABEL.lineHeight }, line)));
 }

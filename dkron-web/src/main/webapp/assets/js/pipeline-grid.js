@@ -4,7 +4,7 @@ import { may } from './account.js';
 import { actionButton } from './actions.js';
 import { pipelinePage, runPage } from './address.js';
 import { bdi, el, setChildren } from './dom.js';
-import { cellOf, columnsOf, hasSeveralADay, instantsOf, perDay, timesOf } from './grid-model.js';
+import { cellOf, columnsOf, hasSeveralADay, instantsOf, perDay, shownState, timesOf } from './grid-model.js';
 import { readColumns, readDay } from './grid-reader.js';
 import { took } from './pipeline-runs.js';
 import { chip, lookOf, statusIcon, statusWord } from './status.js';
@@ -21,7 +21,7 @@ import { number, say, sayCount } from './words.js';
 const MAX_ROWS = 200;
 const MAX_ROOMY_ROWS = 8; // with more, the cells are small and have no duration below them, so that all fit on the first screen
 const SIZES = ['30', '90'];
-const EXPLAINED = ['expired', 'no-record', 'parent-expired', 'lost', 'rollback', 'inactive', 'schedule', 'added'];
+const EXPLAINED = ['expired', 'no-record', 'parent-expired', 'lost', 'rollback', 'inactive', 'schedule', 'added', 'when', 'condition', 'missing-key', 'chain-timeout'];
 /** @type {Record<string, [number, number]>} rows and columns to move by */
 const MOVES = { ArrowUp: [-1, 0], ArrowDown: [1, 0], ArrowLeft: [0, -1], ArrowRight: [0, 1] };
 
@@ -205,8 +205,8 @@ export class PipelineGrid {
 }
 
 /** @param {Verdict} verdict */
-function stateOf({ state, marked }) {
-    return marked && state === 'success' ? 'marked' : state;
+function stateOf(verdict) {
+    return verdict.marked && verdict.state === 'success' ? 'marked' : shownState(verdict);
 }
 
 /** @param {string} name of the job @param {Verdict} verdict @param {string} column its heading */
@@ -224,7 +224,8 @@ function cell(name, verdict, column) {
 
 /** A link to the instants of its day. @param {string} name of the job @param {Verdict[]} verdicts @param {string} column its heading */
 function foldedCell(name, verdicts, column) {
-    const { verdict: { state, day }, count } = cellOf(verdicts);
+    const { verdict, count } = cellOf(verdicts);
+    const [state, day] = [shownState(verdict), verdict.day];
     const words = plain(`${name}, ${column}: ${say('grid.folded', number(count), number(verdicts.length), statusWord(state))}`);
     const href = pipelinePage({ ...Object.fromEntries(new URLSearchParams(location.search)), day });
     return el('a', { class: `state-square folded is-${lookOf(state)}`, href, title: words, 'aria-label': words, tabindex: '-1', 'data-state': state, 'data-focus': `day ${day} ${name}` },

@@ -6,7 +6,7 @@ import { instant } from './time.js';
  * @typedef {import('./chain-model.js').Need} Need
  * @typedef {{jobs: {name: string, needs: Need[], join: string, disabled: boolean, suspended?: boolean}[]}} Pipeline
  * @typedef {{name: string, state: string, needs: Need[], join?: string, reason?: string, message?: string, group?: string,
- *     needed?: boolean, suspended?: boolean, started_at?: string, finished_at?: string|null}} Step its state is empty if it takes no part in the chain run
+ *     needed?: boolean, tolerated?: boolean, suspended?: boolean, started_at?: string, finished_at?: string|null}} Step its state is empty if it takes no part in the chain run
  * @typedef {{id: string, state: string, root?: string, backfill?: string, at: string, started_at: string, finished_at: string|null,
  *     timezone?: string, resumes: number, repeated?: boolean, restarts?: string[], jobs: Step[]}} ChainRun
  * @typedef {{ready: number, start: number, end: number, after?: Timing, critical: boolean}} Timing after: the step that made it ready
@@ -16,9 +16,10 @@ const RESUMABLE = ['failed', 'cancelled', 'skipped'];
 const MAX_DRAWN = 200;
 const MAX_ARROW_SPAN = 1500;
 
-/** Gives steps that were not needed, such as handlers of failures, a state of their own. @param {ChainRun} run @returns {ChainRun} */
+/** Gives steps that were not needed, such as handlers of failures, and tolerated failures states of their own. @param {ChainRun} run @returns {ChainRun} */
 export function withStepStates(run) {
-    return { ...run, jobs: run.jobs.map((step) => (step.needed === false ? { ...step, state: 'not_needed' } : step)) };
+    const stateOf = (/** @type {Step} */ { state, needed, tolerated }) => (needed === false ? 'not_needed' : tolerated ? 'tolerated' : state);
+    return { ...run, jobs: run.jobs.map((step) => ({ ...step, state: stateOf(step) })) };
 }
 
 /** Whether the server offers this caller a resume. @param {ChainRun|null} [run] */
@@ -145,5 +146,5 @@ export function timingsOf(run, steps, now) {
 
 /** A chain run does not show exit codes. @param {Need} need @param {string} [state] of the parent */
 function mayBeMet({ on = 'success' }, state) {
-    return on === 'always' || state === (on === 'success' || on === 'exit:0' ? 'success' : 'failed');
+    return on === 'always' || state === 'tolerated' || state === (on === 'success' || on === 'exit:0' ? 'success' : 'failed');
 }

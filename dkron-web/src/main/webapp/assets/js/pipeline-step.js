@@ -6,6 +6,7 @@ import { get } from './api.js';
 import { confirmMark, mayRun, readStep, repeatStep } from './chain-resume.js';
 import { bdi, el, instantNode, longText, setChildren } from './dom.js';
 import { LogView } from './log-view.js';
+import { needTerms } from './need-words.js';
 import { wasReached } from './pipeline-model.js';
 import { took } from './pipeline-runs.js';
 import { prefixed } from './prefix.js';
@@ -44,7 +45,8 @@ export class StepPanel {
     /** @param {ChainRun|null} run @param {Details} details @param {string} zone of the page @param {() => void} changed */
     show(run, details, zone, changed) {
         const { step, executions, inputs, repeatable, startable, maySettle } = details;
-        const execution = executions.find(({ id }) => id === this.#chosen) ?? executions.findLast(({ state }) => state === step.state) ?? executions.at(-1);
+        const outcome = step.tolerated ? 'failed' : step.state;
+        const execution = executions.find(({ id }) => id === this.#chosen) ?? executions.findLast(({ state }) => state === outcome) ?? executions.at(-1);
         const choose = (/** @type {string} */ id) => {
             this.#chosen = id;
             changed();
@@ -80,9 +82,10 @@ async function runForDate(name, run, button) {
 
 /** @param {ChainRun|null} run @param {Step} step @param {string} zone @param {Execution} [execution] */
 function summary(run, step, zone, execution) {
-    const parents = step.needs.map(({ job, on = 'success' }) => (on === 'success' ? job : `${job} (${on})`));
+    const parents = step.needs.map((need) => (needTerms(need).length === 0 ? need.job : `${need.job} (${needTerms(need).join(', ')})`));
     return [
         step.message && el('p', { class: 'step-message' }, bdi(step.message)),
+        step.tolerated && el('p', {}, say('pipelines.step.tolerated')),
         step.suspended && el('p', {}, say('pipelines.step.suspended')),
         run && !step.state && el('p', {}, say('pipelines.noPart.why')),
         step.started_at && el('p', {}, say('run.started'), ' ', instantNode(Number(instant(step.started_at)), zone),
