@@ -99,6 +99,8 @@ export function readList(search) {
         disabled: disabled === 'true' || disabled === 'false' ? disabled : '',
         owner: given.get('owner') ?? '',
         metadata: Object.fromEntries([...given].flatMap(([key, value]) => (/^metadata\[.*\]$/s.test(key) ? [[key.slice('metadata['.length, -1), value]] : []))),
+        pipeline: given.get('pipeline') ?? '',
+        fold: given.has('fold'),
         sort: SORTS.includes(name) ? name : 'name',
         down: SORTS.includes(name) && sort.startsWith('-'),
         page: page > 0 && page < 1e6 ? page : 1,
@@ -108,7 +110,7 @@ export function readList(search) {
 /** The address of a list in this state; defaults are left out. */
 export function listPage(state) {
     const query = new URLSearchParams();
-    for (const key of ['q', 'status', 'disabled', 'owner']) {
+    for (const key of ['q', 'status', 'disabled', 'owner', 'pipeline']) {
         if (state[key]) {
             query.set(key, state[key]);
         }
@@ -116,6 +118,9 @@ export function listPage(state) {
     setMetadata(query, state.metadata);
     if (state.sort !== 'name' || state.down) {
         query.set('sort', (state.down ? '-' : '') + state.sort);
+    }
+    if (state.fold) {
+        query.set('fold', 'true');
     }
     if (state.page > 1) {
         query.set('page', state.page);
@@ -131,13 +136,18 @@ export function listApi(state, size = PAGE_SIZE) {
     query.set('_end', state.page * size);
     query.set('_sort', { status: 'situation', next: 'next_run' }[state.sort] ?? state.sort);
     query.set('_order', state.down ? 'DESC' : 'ASC');
-    for (const key of ['q', 'status', 'disabled', 'owner']) {
+    for (const key of ['q', 'status', 'disabled', 'owner', 'pipeline']) {
         if (state[key]) {
             query.set({ q: 'search', status: 'situation' }[key] ?? key, state[key]);
         }
     }
     setMetadata(query, state.metadata);
-    return `/v1/jobs?${query}&explain`;
+    return `/v1/jobs?${query}&explain${isFolded(state) ? '&fold' : ''}`;
+}
+
+/** Whether a list shows each pipeline as one row. One that was opened shows its jobs. */
+export function isFolded(state) {
+    return state.fold && !state.pipeline;
 }
 
 function setMetadata(query, metadata) {

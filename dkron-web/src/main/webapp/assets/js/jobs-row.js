@@ -127,7 +127,7 @@ export class JobRow {
     }
 }
 
-function scheduleOf(job) {
+export function scheduleOf(job) {
     if (needsOf(job).length > 0 && !job.schedule) {
         return [el('span', { class: 'muted' }, say('schedule.after'), ' '), bdi(needsOf(job).map((need) => need.job).join(', '))];
     }

@@ -1,12 +1,13 @@
 // The list of jobs. The server filters, sorts and pages; the address contains the state.
 
 import { may } from './account.js';
-import { listApi, listPage, newPage, pageNumbers, PAGE_SIZE, readList, STATUSES } from './address.js';
+import { isFolded, listApi, listPage, newPage, pageNumbers, PAGE_SIZE, readList, STATUSES } from './address.js';
 import { ApiError, get, request } from './api.js';
 import { el, setChildren, setNodes, setText } from './dom.js';
 import { icon } from './icons.js';
 import { Bulk } from './jobs-bulk.js';
 import { MetadataFilter } from './jobs-metadata.js';
+import { PipelineRow } from './jobs-pipeline-row.js';
 import { JobRow } from './jobs-row.js';
 import { bind } from './keys.js';
 import { announce, note } from './news.js';
@@ -59,7 +60,9 @@ class Jobs extends Page {
         }
         const kept = new Map();
         for (const job of jobs) {
-            const row = this.#rows.get(job.name) ?? new JobRow(job.name, this);
+            const Row = job.pipeline ? PipelineRow : JobRow;
+            const known = this.#rows.get(job.name);
+            const row = known instanceof Row ? known : new Row(job.name, this);
             row.update(job);
             kept.set(job.name, row);
         }
@@ -102,21 +105,27 @@ class Jobs extends Page {
         this.#drawChosen();
     }
 
+    /** Without folded pipelines, which cannot be selected. */
+    #jobRows() {
+        return [...this.#rows.values()].filter((row) => row instanceof JobRow);
+    }
+
     #drawChosen() {
-        this.#rows.forEach((row) => { row.chosen.checked = this.bulk.jobs.has(row.name); });
-        const chosen = [...this.#rows.values()].filter((row) => row.chosen.checked).map((row) => row.job);
+        const rows = this.#jobRows();
+        rows.forEach((row) => { row.chosen.checked = this.bulk.jobs.has(row.name); });
+        const chosen = rows.filter((row) => row.chosen.checked).map((row) => row.job);
         this.bulk.choose(chosen, true); // as they are now
         const here = chosen.length;
-        this.all.checked = here > 0 && here === this.#rows.size;
-        this.all.indeterminate = here > 0 && here < this.#rows.size;
-        this.bulk.draw(this.#total);
+        this.all.checked = here > 0 && here === rows.length;
+        this.all.indeterminate = here > 0 && here < rows.length;
+        this.bulk.draw(isFolded(this.state) ? 0 : this.#total); // "select all" would take jobs that no row shows
     }
 
     events(list) {
         for (const { type, data } of list) {
             const row = this.#rows.get(type === 'execution' ? data.job_name : data?.name);
             if (type === 'job-deleted') {
-                row?.gone();
+                row?.gone?.();
                 this.bulk.jobs.delete(data?.name);
                 this.reloadSoon(3000);
             } else if (row || type === 'maintenance' || (type === 'job' && Number(data.revision) === 1 && !data.status)) { // the last is a new job
@@ -154,10 +163,16 @@ class Jobs extends Page {
         this.owner = el('select', { 'aria-label': say('jobs.filter.owner'), on: { change: () => this.go({ owner: this.owner.value }) } });
         this.metadata = new MetadataFilter((metadata) => this.go({ metadata }));
         this.clear = el('button', { type: 'button', class: 'button', on: {
-            click: () => this.go({ q: '', status: '', disabled: '', owner: '', metadata: {} }),
+            click: () => this.go({ q: '', status: '', disabled: '', owner: '', metadata: {}, pipeline: '' }),
         } }, icon('close'), say('jobs.filter.clear'));
+        this.fold = el('input', { type: 'checkbox', on: { change: () => this.go({ fold: this.fold.checked }) } });
+        this.pipeline = el('button', { type: 'button', class: 'button opened-pipeline', on: { click: () => {
+            this.fold.focus(); // the button disappears
+            this.go({ pipeline: '' });
+        } } });
         this.count = el('p', { class: 'muted list-count' });
-        const bar = el('div', { class: 'bar' }, el('div', { class: 'search-box' }, icon('search'), this.search), this.status, this.enabled, this.owner, this.metadata.node, this.clear, this.count);
+        const bar = el('div', { class: 'bar' }, el('div', { class: 'search-box' }, icon('search'), this.search), this.status, this.enabled, this.owner, this.metadata.node,
+            el('label', { class: 'choice' }, this.fold, el('span', {}, say('jobs.fold'))), this.pipeline, this.clear, this.count);
         const create = el('a', { class: 'button primary new-job', href: newPage() }, icon('add'), el('span', {}, say('jobs.new')));
         if (may('edit')) {
             this.querySelector('.page-head').append(create);
@@ -176,6 +191,11 @@ class Jobs extends Page {
         this.enabled.value = this.state.disabled;
         this.#drawOwners();
         this.metadata.show(this.state.metadata);
+        this.fold.checked = this.state.fold;
+        const opened = say('jobs.pipeline.of', plain(this.state.pipeline));
+        setChildren(this.pipeline, opened, () => [el('span', {}, opened), icon('close')]);
+        this.pipeline.setAttribute('aria-label', say('jobs.filter.remove', opened));
+        this.pipeline.hidden = !this.state.pipeline;
         this.clear.hidden = !this.#filtered();
     }
 
@@ -195,12 +215,12 @@ class Jobs extends Page {
     }
 
     #filtered() {
-        return Boolean(this.state.q || this.state.status || this.state.disabled || this.state.owner || Object.keys(this.state.metadata).length);
+        return Boolean(this.state.q || this.state.status || this.state.disabled || this.state.owner || this.state.pipeline || Object.keys(this.state.metadata).length);
     }
 
     #buildTable() {
         this.tbody = el('tbody', { role: 'rowgroup' });
-        this.all = el('input', { type: 'checkbox', 'aria-label': say('bulk.choosePage'), on: { change: () => this.choose([...this.#rows.values()].map((row) => row.job), this.all.checked) } });
+        this.all = el('input', { type: 'checkbox', 'aria-label': say('bulk.choosePage'), on: { change: () => this.choose(this.#jobRows().map((row) => row.job), this.all.checked) } });
         this.heads = COLUMNS.map(([sort, name]) => {
             if (name === 'choose') {
                 return el('th', { scope: 'col', role: 'columnheader', class: 'c-choose' }, el('label', {}, this.all));
@@ -221,9 +241,10 @@ class Jobs extends Page {
 
     #around(shown) {
         const from = (this.state.page - 1) * PAGE_SIZE;
+        const unit = isFolded(this.state) ? 'jobs.rows' : 'jobs';
         const words = this.#total > PAGE_SIZE
-            ? say('jobs.range', number(from + 1), number(from + shown), number(this.#total))
-            : sayCount('jobs.count', this.#total);
+            ? say(`${unit}.range`, number(from + 1), number(from + shown), number(this.#total))
+            : sayCount(`${unit}.count`, this.#total);
         if (this.count.textContent !== words) {
             setText(this.count, words);
             announce(words);
@@ -273,9 +294,9 @@ class Jobs extends Page {
         bind('j', 'keys.down', move(1));
         bind('k', 'keys.up', move(-1));
         bind('Enter', 'keys.open', () => false); // the link in the row handles it
-        bind('r', 'keys.run', () => here()?.runButton.click());
-        bind('t', 'keys.toggle', () => here()?.toggleButton.click());
-        bind('x', 'keys.choose', () => here()?.chosen.click());
+        bind('r', 'keys.run', () => here()?.runButton?.click());
+        bind('t', 'keys.toggle', () => here()?.toggleButton?.click());
+        bind('x', 'keys.choose', () => here()?.chosen?.click());
     }
 }
 

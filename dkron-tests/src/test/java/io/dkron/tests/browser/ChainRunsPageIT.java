@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Route;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Node;
 import java.io.IOException;
@@ -81,6 +82,77 @@ class ChainRunsPageIT {
         assertThat(visitor.at("a.resume")).isHidden();
         visitor.open(resume);
         assertThat(visitor.at(".notes")).containsText("Nothing is left to resume.");
+        visitor.heardNoComplaint();
+    }
+
+    @Test
+    void branchesShowTheirConditionsAndAToleratedFailureIsNoSuccess() {
+        jobs.manual("fork-find", "echo mode=new >> $DKRON_RESULT");
+        save("fork-all", "true", "[{'job':'fork-find','when':{'mode':'<b>all</b>'}}]");
+        save("fork-new", "false", "[{'job':'fork-find','when':{'mode':['new','mixed']}}]");
+        save("fork-join", "true", "[{'job':'fork-all','optional':true},{'job':'fork-new','optional':true}]");
+        visitor.open("/ui/pipelines?job=fork-find");
+        assertThat(visitor.at(".flow-arrow[data-to=fork-all] text")).hasText("mode=<b>all</b>");
+        assertThat(visitor.at(".flow-arrow[data-to=fork-join]:has(.line-dotted) text"))
+                .hasText(new String[] {"optional", "optional"});
+        visitor.photograph("pipeline-branches");
+
+        answerWith("**/v1/chain-runs**", "fork-new", "{'state':'failed','tolerated':true}");
+        answerWith(
+                "**/v1/jobs/*/grid?*",
+                "fork-new",
+                "{'instants':[{'at':'2026-03-01T02:00:00Z','day':'2026-03-01',"
+                        + "'state':'success','reason':'tolerated'}]}");
+        jobs.run("fork-find");
+        visitor.open("/ui/pipelines?job=fork-find&step=fork-new");
+        assertThat(visitor.at(".flow-node[data-job=fork-new]")).containsText("failed, tolerated");
+        assertThat(visitor.at(".step-facts")).containsText("its followers go on");
+        assertThat(visitor.at(".chain-grid .is-partial[data-state=tolerated]")).hasCount(1);
+        visitor.photographAll("pipeline-tolerated");
+        visitor.page.unrouteAll();
+    }
+
+    /** Changes what the server's responses say about one job. */
+    private void answerWith(String url, String job, String fields) {
+        visitor.page.route(url, route -> {
+            JsonNode body = Api.parse("{\"body\":" + route.fetch().text() + "}").get("body");
+            body.findParents("name").stream()
+                    .filter(entry -> entry.get("name").asText().equals(job))
+                    .forEach(entry -> ((ObjectNode) entry).setAll(Api.parse(fields.replace('\'', '"'))));
+            route.fulfill(new Route.FulfillOptions()
+                    .setContentType("application/json")
+                    .setBody(body.toString()));
+        });
+    }
+
+    @Test
+    void theListOfJobsFoldsAPipelineIntoOneRowThatOpens() {
+        ObjectNode root = Api.shell("pleat-start", "@manually", "true");
+        root.putObject("metadata").put("dkron_pipeline", "<b>pleat</b>");
+        jobs.save(root);
+        save("pleat-load", "false", "[{'job':'pleat-start'}]");
+        save("pleat-report", "true", "[{'job':'pleat-load'}]");
+        jobs.manual("pleat-other", "true");
+        jobs.run("pleat-start");
+        Locator rows = visitor.open("/ui/jobs?q=pleat-").at("table.jobs tbody tr");
+        visitor.page.getByLabel("Fold pipelines").check();
+        assertThat(rows).containsText(new String[] {"<b>pleat</b>3 jobs", "pleat-other"});
+        assertThat(visitor.at(".folded-pipeline .c-status")).hasText("failedpleat-load");
+        visitor.findsItAccessible();
+        visitor.photograph("jobs-folded");
+        Api.Answer second = api.get("/v1/jobs?search=pleat-&fold&_start=1&_end=2");
+        Assertions.assertThat(second.json().findValuesAsText("name")).containsExactly("pleat-other");
+        Assertions.assertThat(second.header("X-Total-Count")).contains("2");
+
+        visitor.at(".folded-pipeline .job-name").click();
+        visitor.page.reload();
+        assertThat(visitor.at(".job-name")).hasText(new String[] {"pleat-load", "pleat-report", "pleat-start"});
+        visitor.photograph("jobs-opened");
+        visitor.at(".opened-pipeline").click();
+        assertThat(rows).hasCount(2);
+        visitor.page.setViewportSize(390, 844);
+        visitor.needsNoSidewaysScrolling();
+        visitor.photograph("jobs-folded-phone");
         visitor.heardNoComplaint();
     }
 
@@ -298,16 +370,22 @@ class ChainRunsPageIT {
     void theEditorChangesAConditionAndKeepsTheOtherParents() {
         jobs.manual("flow-a", "true");
         jobs.manual("flow-b", "true");
-        save("flow-edited", "true", "[{'job':'flow-a'},{'job':'flow-b','on':'always'}]");
+        save(
+                "flow-edited",
+                "true",
+                "[{'job':'flow-a','when':{'mode':['a, b','']},'optional':true},{'job':'flow-b','on':'always'}]");
         visitor.open("/ui/jobs/flow-edited/edit#dependencies");
-        visitor.at("[data-field=needs] input").nth(3).fill("exit:3");
+        visitor.page.getByLabel("Condition, row 2").first().fill("exit:3");
+        visitor.photographAll("editor-needs");
         visitor.at("[data-field=join] select").selectOption("any");
         visitor.at("button:has(span:text-is('Save'))").click();
 
-        assertThat(visitor.at(".planned")).containsText("after flow-a or flow-b (exit:3)");
+        assertThat(visitor.at(".planned"))
+                .containsText("after flow-a (mode=\"a, b\"|\"\", optional) or flow-b (exit:3)");
         JsonNode saved = api.job("flow-edited");
         Assertions.assertThat(saved.path("needs"))
-                .hasToString("[{\"job\":\"flow-a\"},{\"job\":\"flow-b\",\"on\":\"exit:3\"}]");
+                .hasToString("[{\"job\":\"flow-a\",\"when\":{\"mode\":[\"a, b\",\"\"]},\"optional\":true},"
+                        + "{\"job\":\"flow-b\",\"on\":\"exit:3\"}]");
         visitor.heardNoComplaint();
     }
 }

@@ -82,6 +82,25 @@ class LimitedRolesIT {
     }
 
     @Test
+    void aFoldedPipelineTellsNothingOfHiddenJobs(@TempDir Path files) throws IOException {
+        Files.writeString(
+                files.resolve("a.json"),
+                Api.shell("offer-theirs", "@manually", "false").toString());
+        ObjectNode mine = Api.shell("offer-mine", "", "echo $DKRON_FROM_OFFER_THEIRS_ROWS");
+        Files.writeString(
+                files.resolve("b.json"), mine.put("parent_job", "offer-theirs").toString());
+        assertThat(LoginServer.dkron("", "apply", "-f", files.toString()).toString())
+                .as("a parent that is not stored yet causes no warning")
+                .contains("offer-mine")
+                .doesNotContain("it reads");
+        LoginServer.dkron("correct horse\n", "user", "add", "olga", "--role", "read:*-mine");
+        logInAt("/ui/jobs?q=offer-&fold");
+
+        assertThat(visitor.at(".job-name")).hasText(new String[] {"offer-mine"});
+        assertThat(visitor.open("/ui/jobs?pipeline=offer-theirs").at(".empty")).isVisible();
+    }
+
+    @Test
     void onlyAnAdminMayDeleteEndedTasks() {
         ObjectNode job = Api.shell("offer-mine", "@manually", "true");
         job.putObject("tasks");
