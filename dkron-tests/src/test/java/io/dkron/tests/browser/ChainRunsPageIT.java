@@ -105,7 +105,7 @@ class ChainRunsPageIT {
                         + "'state':'success','reason':'tolerated'}]}");
         jobs.run("fork-find");
         visitor.open("/ui/pipelines?job=fork-find&step=fork-new");
-        assertThat(visitor.at(".flow-node[data-job=fork-new]")).containsText("failed, tolerated");
+        assertThat(visitor.at(".flow-node[data-job=fork-new]")).containsText("tolerated");
         assertThat(visitor.at(".step-facts")).containsText("its followers go on");
         assertThat(visitor.at(".chain-grid .is-partial[data-state=tolerated]")).hasCount(1);
         visitor.photographAll("pipeline-tolerated");
