@@ -138,7 +138,7 @@ final class OutputCollector implements AutoCloseable {
         Duration limit = control.elapsed().plus(COLLECT_TIMEOUT);
         Backoff pauses = new Backoff();
         while (true) {
-            
+
             Optional<ApiException> failure =
                     transfer(pod, containers, false, true).finish(ClientFactory.CALL_TIMEOUT);
             if (failure.isEmpty()) {

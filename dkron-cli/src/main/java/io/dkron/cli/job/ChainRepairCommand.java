@@ -180,7 +180,8 @@ final class ChainRepairCommand extends ApiCommand {
     private void print(Map<String, Object> repair, String verb) {
         Fields.strings(repair, "warnings").forEach(warning -> err().println("warning: " + Safe.text(warning)));
         rows(repair, "starts").forEach(row -> print(verb, row, ", by a " + Fields.text(row, "by")));
-        rows(repair, "follows").forEach(row -> print(row.containsKey("conditional") ? "may follow" : "follows", row, ""));
+        rows(repair, "follows")
+                .forEach(row -> print(row.containsKey("conditional") ? "may follow" : "follows", row, ""));
         Stream.of("left", "refused").forEach(list -> rows(repair, list).forEach(row -> printWithMessage(list, row)));
         if (rows(repair, "starts").isEmpty()) {
             out().println("nothing to start");

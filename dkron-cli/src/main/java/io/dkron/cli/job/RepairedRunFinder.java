@@ -37,7 +37,8 @@ record RepairedRunFinder(ApiClient api) {
                 .collect(Collectors.joining(","));
         Set<String> repaired = api.askOrSkip(Call.get(Call.job(job, "/instants?groups=" + groups))).stream()
                 .flatMap(answer -> answer.objects().stream())
-                .filter(verdict -> Fields.text(verdict, "state").equals("success") && !Fields.text(verdict, "reason").equals("tolerated"))
+                .filter(verdict -> Fields.text(verdict, "state").equals("success")
+                        && !Fields.text(verdict, "reason").equals("tolerated"))
                 // A failed attempt of the deciding run was only retried.
                 .flatMap(verdict -> Fields.list(verdict, "groups").stream().skip(verdict.containsKey("marked") ? 0 : 1))
                 .map(Object::toString)

@@ -43,7 +43,8 @@ public record BlockerRule(Map<JobName, ChainStep> steps) {
         return Lineage.reachable(
                         List.of(step.job()),
                         job -> find(job)
-                                .filter(own -> isBlocked(own) && !own.status().isNotNeeded()).map(BlockerRule::unmetParents)
+                                .filter(own -> isBlocked(own) && !own.status().isNotNeeded())
+                                .map(BlockerRule::unmetParents)
                                 .orElse(List.of()))
                 .stream()
                 .filter(job -> find(job)

@@ -47,7 +47,9 @@ public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
         List<Need> judged = job.needs().stream()
                 .filter(need -> ends.containsKey(need.job()) && isJudged(need, ends.get(need.job())))
                 .toList();
-        List<Need> unmet = judged.stream().filter(need -> !holds(need, ends.get(need.job()))).toList();
+        List<Need> unmet = judged.stream()
+                .filter(need -> !holds(need, ends.get(need.job())))
+                .toList();
         if (unmet.isEmpty() || (job.get(JobFields.JOIN) == Join.ANY && unmet.size() < judged.size())) {
             return byParameters(params);
         }
@@ -70,7 +72,8 @@ public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
                 .match(values -> differing(job.get(JobFields.WHEN), values, List.of()), problems -> Optional.empty());
     }
 
-    private static Optional<StepReason> differing(ValueCondition when, Map<String, String> values, List<JobName> parent) {
+    private static Optional<StepReason> differing(
+            ValueCondition when, Map<String, String> values, List<JobName> parent) {
         return when.differingKey(values)
                 .map(key -> new StepReason(StepReason.WHEN, parent, key + "=" + quoted(values.get(key))));
     }

@@ -40,7 +40,13 @@ public record ChainRun(
      *     0 for other resumes
      * @param timedFrom when the resume began; empty for a repair, to which no {@code chain_timeout} applies
      */
-    public record Resume(int count, boolean resetting, Optional<JobName> from, boolean waiting, long rootNumber, Optional<Instant> timedFrom) {
+    public record Resume(
+            int count,
+            boolean resetting,
+            Optional<JobName> from,
+            boolean waiting,
+            long rootNumber,
+            Optional<Instant> timedFrom) {
         public static final Resume NEVER = new Resume(0, false, Optional.empty(), false, 0, Optional.empty());
     }
 
@@ -61,8 +67,9 @@ public record ChainRun(
             SortedMap<String, String> params,
             Optional<String> backfill,
             boolean rerun,
-            Optional<WorkUnit> unit, Optional<Instant> previous) {
- public Origin {
+            Optional<WorkUnit> unit,
+            Optional<Instant> previous) {
+        public Origin {
             params = Collections.unmodifiableSortedMap(new TreeMap<>(params));
         }
 
@@ -89,7 +96,9 @@ public record ChainRun(
         public static State of(Collection<ChainStep> steps) {
             if (steps.stream().anyMatch(step -> !step.state().ended())) {
                 return RUNNING;
-            } else if (steps.stream().anyMatch(step -> step.state() == StepState.FAILED && !step.status().isTolerated())) {
+            } else if (steps.stream()
+                    .anyMatch(step ->
+                            step.state() == StepState.FAILED && !step.status().isTolerated())) {
                 return FAILED;
             } else if (steps.stream().anyMatch(step -> step.state() == StepState.CANCELLED)) {
                 return CANCELLED;
@@ -190,7 +199,8 @@ public record ChainRun(
     }
 
     public ChainRun afterReset() {
-        return withResume(new Resume(resumes(), false, resume.from(), resume.waiting(), resume.rootNumber(), resume.timedFrom()));
+        return withResume(
+                new Resume(resumes(), false, resume.from(), resume.waiting(), resume.rootNumber(), resume.timedFrom()));
     }
 
     /** A run of its resume has started. */
@@ -200,7 +210,8 @@ public record ChainRun(
 
     /** See {@link Resume#rootNumber}. */
     public ChainRun relyingOnFiles(long rootNumber) {
-        return withResume(new Resume(resumes(), resetting(), resume.from(), resume.waiting(), rootNumber, resume.timedFrom()));
+        return withResume(
+                new Resume(resumes(), resetting(), resume.from(), resume.waiting(), rootNumber, resume.timedFrom()));
     }
 
     public Optional<WorkUnit> unit() {
@@ -215,7 +226,8 @@ public record ChainRun(
                 origin.params(),
                 backfill(),
                 origin.rerun(),
-                Optional.of(unit), origin.previous());
+                Optional.of(unit),
+                origin.previous());
         return new ChainRun(id, root, named, startedAt, finishedAt, state, resume, steps);
     }
 

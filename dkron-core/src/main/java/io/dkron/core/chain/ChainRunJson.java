@@ -70,7 +70,9 @@ public final class ChainRunJson {
                                 required(in, "at"),
                                 in.texts("params"),
                                 Optional.of(in.text("backfill", "")).filter(id -> !id.isEmpty()),
-                                in.bool("rerun", false), WorkUnit.read(in), in.time("previous")),
+                                in.bool("rerun", false),
+                                WorkUnit.read(in),
+                                in.time("previous")),
                         required(in, "started_at"),
                         in.time("finished_at"),
                         ChainRun.State.valueOf(constant(in)),
@@ -79,7 +81,8 @@ public final class ChainRunJson {
                                 in.bool("resetting", false),
                                 job(in, "from"),
                                 in.bool("waiting", false),
-                                in.integer("root_number", 0, Long.MAX_VALUE, 0), in.time("timed_from")),
+                                in.integer("root_number", 0, Long.MAX_VALUE, 0),
+                                in.time("timed_from")),
                         count(in, "steps")));
     }
 
@@ -271,7 +274,8 @@ public final class ChainRunJson {
                 in.bool("oversized", false),
                 in.time("at"),
                 in.texts("params"),
-                in.integer("run_group", 0, Long.MAX_VALUE, 0), in.bool("excused", false));
+                in.integer("run_group", 0, Long.MAX_VALUE, 0),
+                in.bool("excused", false));
     }
 
     private static String constant(JsonFields in) {

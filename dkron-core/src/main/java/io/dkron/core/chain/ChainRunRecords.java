@@ -23,8 +23,9 @@ public record ChainRunRecords(
         List<ChainStep> steps,
         Set<JobName> updated,
         Map<JobName, Long> seen,
-        Optional<OutcomePosition> readAt, boolean repair) {
- public ChainRunRecords {
+        Optional<OutcomePosition> readAt,
+        boolean repair) {
+    public ChainRunRecords {
         Objects.requireNonNull(run, "run");
         steps = List.copyOf(steps);
         updated = Set.copyOf(updated);
@@ -60,7 +61,9 @@ public record ChainRunRecords(
                 seen.entrySet().stream()
                         .collect(Collectors.toMap(each -> each.getKey().value(), Map.Entry::getValue)),
                 "read_at",
-                readAt.map(at -> List.of(at.term(), at.written())).orElse(List.of()), "repair", repair);
+                readAt.map(at -> List.of(at.term(), at.written())).orElse(List.of()),
+                "repair",
+                repair);
     }
 
     /** Reads what {@link #fields} wrote. */
@@ -81,6 +84,7 @@ public record ChainRunRecords(
                         .filter(at -> !at.isEmpty())
                         .map(at -> new OutcomePosition(
                                 Long.parseLong(at.get(0).toString()),
-                                Long.parseLong(at.get(1).toString()))), Boolean.TRUE.equals(fields.get("repair")));
+                                Long.parseLong(at.get(1).toString()))),
+                Boolean.TRUE.equals(fields.get("repair")));
     }
 }

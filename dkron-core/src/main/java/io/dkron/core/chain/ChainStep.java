@@ -59,7 +59,9 @@ public record ChainStep(
 
     /** Without {@code when} and {@code optional}, which can be large. The reason tells how they were judged. */
     public static List<Need> needsOf(Job job) {
-        return job.definition().needs().stream().map(need -> new Need(need.job(), need.on())).toList();
+        return job.definition().needs().stream()
+                .map(need -> new Need(need.job(), need.on()))
+                .toList();
     }
 
     public StepState state() {

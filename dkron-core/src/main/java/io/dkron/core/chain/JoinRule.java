@@ -79,7 +79,8 @@ public final class JoinRule {
      * @param earlier ends of parents in other chain runs, since the job last started
      */
     public Verdict judge(Join join, Map<JobName, ParentEnd> earlier) {
-        if (join == Join.ANY && needs.stream().anyMatch(need -> isMet(need, ends) && BranchRule.holds(need, ends.get(need.job())))) {
+        if (join == Join.ANY
+                && needs.stream().anyMatch(need -> isMet(need, ends) && BranchRule.holds(need, ends.get(need.job())))) {
             return verdict(StepState.READY, "", List.of());
         }
         // Also if the condition can no longer be met: a clean-up must not start while a parent still runs.
@@ -105,7 +106,8 @@ public final class JoinRule {
 
     private Verdict all(Map<JobName, ParentEnd> earlier) {
         if (!at(Position.ABSENT).isEmpty() || needs.isEmpty()) {
-            List<JobName> against = parents(need -> ends.containsKey(need.job()) && !isMet(need, ends) && !isWaived(need, ends));
+            List<JobName> against =
+                    parents(need -> ends.containsKey(need.job()) && !isMet(need, ends) && !isWaived(need, ends));
             return against.isEmpty() ? absent() : unmet(against, ends, false);
         }
         List<JobName> elsewhere = parents(need -> !ends.containsKey(need.job()));
@@ -145,7 +147,9 @@ public final class JoinRule {
     }
 
     private static boolean isWaived(Need need, Map<JobName, ParentEnd> known) {
-        return need.optional() && known.containsKey(need.job()) && known.get(need.job()).isNotNeeded();
+        return need.optional()
+                && known.containsKey(need.job())
+                && known.get(need.job()).isNotNeeded();
     }
 
     private List<JobName> endedAs(StepState state) {

@@ -31,7 +31,8 @@ public record ParentEnd(
         boolean oversized,
         Optional<Instant> at,
         SortedMap<String, String> params,
-        long group, boolean excused) {
+        long group,
+        boolean excused) {
     /** No parameter can have such a name, so older versions keep the entry and pass it to no job. */
     private static final String VARIANT_OF = "variant of ";
 
@@ -77,8 +78,7 @@ public record ParentEnd(
         } else if (on instanceof Need.ExitCode exit) {
             return exitCodes.contains(exit.code());
         }
-        return on == Need.Outcome.ALWAYS
-                || state == StepState.FAILED;
+        return on == Need.Outcome.ALWAYS || state == StepState.FAILED;
     }
 
     /** It failed, and its job has {@code allow_failure}. */

@@ -261,9 +261,14 @@ public record PipelineGraph(Function<JobName, Optional<Job>> jobs, Function<Job,
 
     /** The scheduled instant before this time. Empty unless the job is, or follows, one first job with a fixed schedule. */
     public Optional<Instant> previous(JobName job, Instant at) {
-        List<Job> first = jobs.apply(job).filter(own -> !own.definition().hasParents()).map(List::of).orElseGet(() -> roots(job));
+        List<Job> first = jobs.apply(job)
+                .filter(own -> !own.definition().hasParents())
+                .map(List::of)
+                .orElseGet(() -> roots(job));
         return first.size() == 1
-                ? Optional.of(timetables.apply(first.get(0))).filter(own -> !own.followsRuns()).flatMap(own -> own.previous(at))
+                ? Optional.of(timetables.apply(first.get(0)))
+                        .filter(own -> !own.followsRuns())
+                        .flatMap(own -> own.previous(at))
                 : Optional.empty();
     }
 

@@ -147,7 +147,8 @@ public record ResumePlan(List<ChainStep> restart, List<ChainStep> reset) {
 
     /** A job that needs any one parent, and has succeeded, has no use for another. */
     private static boolean isServed(ChainStep step, JobLookup jobs) {
-        return step.status().countsAsSuccess() && jobs.of(step)
+        return step.status().countsAsSuccess()
+                && jobs.of(step)
                         .filter(job -> job.definition().get(JobFields.JOIN) == Join.ANY)
                         .filter(job -> job.definition().needs().size() > 1)
                         .isPresent();

@@ -1,8 +1,8 @@
 package io.dkron.core.chain;
 
-import java.util.function.Predicate;
 import io.dkron.core.job.JobName;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Why a step is in its state.
@@ -114,8 +114,9 @@ public record StepReason(String code, List<JobName> parents, String note) {
             case NO_TIMEZONE -> "it has join_period, but its parents share no time zone; set its timezone";
             case ADDED -> "it was added after its parents had ended; a resume runs it";
             case WHEN -> describeValue(names);
-            case MISSING_KEY -> "the result of " + names + " lacks " + (note.isEmpty() ? "a key" : "the key " + note)
-                    + " that its condition needs; once that job writes it, resume from there";
+            case MISSING_KEY ->
+                "the result of " + names + " lacks " + (note.isEmpty() ? "a key" : "the key " + note)
+                        + " that its condition needs; once that job writes it, resume from there";
             case CHAIN_TIMEOUT -> "it had not ended within its chain_timeout";
             case INACTIVE -> "it was disabled, or outside starts_at and expires_at";
             case LOST -> "its node was out of reach";

@@ -37,7 +37,8 @@ public record RunInput(
         boolean rerun,
         Optional<TaskInput> task,
         Optional<WorkUnit> unit,
-        List<UsedRun> used, ChainContext context) {
+        List<UsedRun> used,
+        ChainContext context) {
     public static final RunInput NONE = new RunInput(
             Optional.empty(),
             new TreeMap<>(),
@@ -49,7 +50,9 @@ public record RunInput(
             Optional.empty(),
             false,
             Optional.empty(),
-            Optional.empty(), List.of(), ChainContext.NONE);
+            Optional.empty(),
+            List.of(),
+            ChainContext.NONE);
 
     public RunInput {
         Objects.requireNonNull(at, "at");
@@ -69,24 +72,41 @@ public record RunInput(
 
     /** Whether nothing was given to it. The leader adds the unit and the context. */
     public boolean isNone() {
-        return withWork(Optional.empty(), List.of()).withContext(ChainContext.NONE).equals(NONE);
+        return withWork(Optional.empty(), List.of())
+                .withContext(ChainContext.NONE)
+                .equals(NONE);
     }
 
     public RunInput withAt(Instant value) {
         return new RunInput(
-                Optional.of(value), params, chain, alone, backfill, upstream, ticket, zone, rerun, task, unit, used, context);
+                Optional.of(value),
+                params,
+                chain,
+                alone,
+                backfill,
+                upstream,
+                ticket,
+                zone,
+                rerun,
+                task,
+                unit,
+                used,
+                context);
     }
 
     public RunInput withParams(SortedMap<String, String> value) {
-        return new RunInput(at, value, chain, alone, backfill, upstream, ticket, zone, rerun, task, unit, used, context);
+        return new RunInput(
+                at, value, chain, alone, backfill, upstream, ticket, zone, rerun, task, unit, used, context);
     }
 
     public RunInput withChain(String value) {
-        return new RunInput(at, params, value, alone, backfill, upstream, ticket, zone, rerun, task, unit, used, context);
+        return new RunInput(
+                at, params, value, alone, backfill, upstream, ticket, zone, rerun, task, unit, used, context);
     }
 
     public RunInput withAlone(boolean value) {
-        return new RunInput(at, params, chain, value, backfill, upstream, ticket, zone, rerun, task, unit, used, context);
+        return new RunInput(
+                at, params, chain, value, backfill, upstream, ticket, zone, rerun, task, unit, used, context);
     }
 
     public RunInput withBackfill(String value) {
@@ -99,12 +119,25 @@ public record RunInput(
     }
 
     public RunInput withTicket(RunTicket value) {
-        return new RunInput(at, params, chain, alone, backfill, upstream, value, zone, rerun, task, unit, used, context);
+        return new RunInput(
+                at, params, chain, alone, backfill, upstream, value, zone, rerun, task, unit, used, context);
     }
 
     public RunInput withZone(ZoneId value) {
         return new RunInput(
-                at, params, chain, alone, backfill, upstream, ticket, Optional.of(value), rerun, task, unit, used, context);
+                at,
+                params,
+                chain,
+                alone,
+                backfill,
+                upstream,
+                ticket,
+                Optional.of(value),
+                rerun,
+                task,
+                unit,
+                used,
+                context);
     }
 
     public RunClass runClass() {
@@ -115,12 +148,25 @@ public record RunInput(
     }
 
     public RunInput withRerun(boolean value) {
-        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, zone, value, task, unit, used, context);
+        return new RunInput(
+                at, params, chain, alone, backfill, upstream, ticket, zone, value, task, unit, used, context);
     }
 
     public RunInput withTask(TaskInput value) {
         return new RunInput(
-                at, params, chain, alone, backfill, upstream, ticket, zone, rerun, Optional.of(value), unit, used, context);
+                at,
+                params,
+                chain,
+                alone,
+                backfill,
+                upstream,
+                ticket,
+                zone,
+                rerun,
+                Optional.of(value),
+                unit,
+                used,
+                context);
     }
 
     public RunInput withUnit(WorkUnit value) {
@@ -136,7 +182,8 @@ public record RunInput(
     }
 
     private RunInput withWork(Optional<WorkUnit> work, List<UsedRun> runs) {
-        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, zone, rerun, task, work, runs, context);
+        return new RunInput(
+                at, params, chain, alone, backfill, upstream, ticket, zone, rerun, task, work, runs, context);
     }
 
     @Override

@@ -33,8 +33,11 @@ public final class RunInputJson {
             "task",
             "unit",
             "used",
-            "repeats", "previous", "parents", "deadline");
- private static final Set<String> TASK_FIELDS = Set.of("key", "sequence", "attempt", "payload");
+            "repeats",
+            "previous",
+            "parents",
+            "deadline");
+    private static final Set<String> TASK_FIELDS = Set.of("key", "sequence", "attempt", "payload");
 
     private RunInputJson() {}
 
@@ -97,7 +100,7 @@ public final class RunInputJson {
                         .endObject());
         input.unit().ifPresent(unit -> unit.write(json));
         UsedRun.write(json, input.used());
- input.context().write(json);
+        input.context().write(json);
         json.endObject();
     }
 
@@ -134,7 +137,8 @@ public final class RunInputJson {
                         in.bool("rerun", false),
                         task(in, problems),
                         WorkUnit.read(in),
-                        UsedRun.read(in), ChainContext.read(in)))
+                        UsedRun.read(in),
+                        ChainContext.read(in)))
                 .orElse(RunInput.NONE);
     }
 

@@ -49,9 +49,6 @@ public record RunVariables(
     /** Absent if the schedule has no earlier instant. */
     public static final String PREVIOUS_SCHEDULED_AT = "DKRON_PREVIOUS_SCHEDULED_AT";
 
-    /** No result can become such a variable, since theirs have another prefix. */
-    public static final String PARENT_PREFIX = "DKRON_PARENT_";
-
     /** Names the file for the run's result. The executor sets it, since it knows how the process sees that file. */
     public static final String RESULT = "DKRON_RESULT";
 
@@ -68,8 +65,8 @@ public record RunVariables(
     public static final String PAYLOAD = "DKRON_PAYLOAD";
 
     private static final List<String> TASK_NAMES = List.of(TASK_KEY, TASK_ID, PAYLOAD);
-    private static final List<String> NAMES =
-            List.of(SCHEDULED_AT, SCHEDULED_DATE, RUN_ID, ATTEMPT, TRIGGER, RESULT, RETRY, CHAIN_RUN, PREVIOUS_SCHEDULED_AT);
+    private static final List<String> NAMES = List.of(
+            SCHEDULED_AT, SCHEDULED_DATE, RUN_ID, ATTEMPT, TRIGGER, RESULT, RETRY, CHAIN_RUN, PREVIOUS_SCHEDULED_AT);
     private static final Pattern MENTION = Pattern.compile("\\b(?:" + String.join("|", NAMES) + ")\\b");
 
     /** Without a payload. Plug-ins may be compiled against this constructor. */
@@ -108,7 +105,8 @@ public record RunVariables(
         }
         input.context().previous().ifPresent(previous -> run.put(PREVIOUS_SCHEDULED_AT, Rfc3339.format(previous)));
         input.context().parents().forEach((parent, state) -> run.put(parentVariable(parent), state));
-        input.task().ifPresent(task -> { run.put(TASK_ID, taskId(execution, task));
+        input.task().ifPresent(task -> {
+            run.put(TASK_ID, taskId(execution, task));
             run.put(TASK_KEY, task.key());
             run.put(ATTEMPT, Integer.toString(task.attempt()));
         });
@@ -154,7 +152,8 @@ public record RunVariables(
     /** Without the parents' states if their names together are longer than this. */
     public RunVariables withParentsUpTo(int characters) {
         SortedMap<String, String> others = new TreeMap<>(run);
-        SortedMap<String, String> parents = others.subMap(PARENT_PREFIX, PARENT_PREFIX + Character.MAX_VALUE);
+        SortedMap<String, String> parents =
+                others.subMap(UpstreamPrefix.STATE, UpstreamPrefix.STATE + Character.MAX_VALUE);
         if (size(parents) > characters) {
             parents.clear();
         }
@@ -241,14 +240,15 @@ public record RunVariables(
 
     /** The variable with a parent's state: {@code DKRON_PARENT_LOAD_RATES} for {@code load-rates}. */
     public static String parentVariable(String job) {
-        return PARENT_PREFIX + upper(job);
+        return UpstreamPrefix.STATE + upper(job);
     }
 
     /** Whether runs get a variable of this name. Such a variable is no setting, and no run inherits it from its node. */
     public static boolean isVariable(String name) {
         return NAMES.contains(name)
                 || TASK_NAMES.contains(name)
-                || name.startsWith(JobParameter.VARIABLE_PREFIX) || name.startsWith(PARENT_PREFIX)
+                || name.startsWith(JobParameter.VARIABLE_PREFIX)
+                || name.startsWith(UpstreamPrefix.STATE)
                 || name.startsWith(UpstreamPrefix.COMMON) && name.indexOf('_', UpstreamPrefix.COMMON.length()) > 0;
     }
 

@@ -27,6 +27,7 @@ public final class ToleranceRule {
         return run.state() == ExecutionState.FAILED
                 && !run.details().hasNotBegun()
                 && (end.exitCode().isPresent() && end.reason().isEmpty()
-                        || end.isAnyOf(Reason.EXIT_CODE, Reason.SIGNAL, Reason.TIMEOUT, Reason.MEMORY_LIMIT, Reason.ERROR));
+                        || end.isAnyOf(
+                                Reason.EXIT_CODE, Reason.SIGNAL, Reason.TIMEOUT, Reason.MEMORY_LIMIT, Reason.ERROR));
     }
 }

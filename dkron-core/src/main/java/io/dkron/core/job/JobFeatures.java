@@ -36,7 +36,8 @@ public final class JobFeatures {
         if (job.get(JobFields.HOOK).filter(JobHook::hasOptions).isPresent()) {
             used.add(Feature.HOOK_OPTIONS);
         }
-        if (job.get(JobFields.NEEDS).stream().anyMatch(need -> need.optional() || !need.when().isEmpty())) {
+        if (job.get(JobFields.NEEDS).stream()
+                .anyMatch(need -> need.optional() || !need.when().isEmpty())) {
             used.add(Feature.CONDITIONS);
         }
         if (LogFileMode.of(job).isPresent()) {

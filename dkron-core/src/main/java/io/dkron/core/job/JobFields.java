@@ -502,7 +502,8 @@ public final class JobFields {
 
     public static final JobField<ValueCondition> WHEN = field(
                     "when", new ValueConditionType(), FieldGroup.DEPENDENCIES, "Only with parameters")
-            .help("For each of the job's parameters, the values with which it follows its parents. With others it is not needed.")
+            .help(
+                    "For each of the job's parameters, the values with which it follows its parents. With others it is not needed.")
             .example("{\"limit\":[\"100\",\"1000\"]}")
             .advanced()
             .needs(Feature.CONDITIONS)

@@ -119,16 +119,13 @@ public final class Lineage {
     }
 
     /** These jobs and all that {@code next} leads to, each after those that it leads to. Cycles do no harm. */
-    public static <T> Set<T> reachable(
-            Collection<T> starts, Function<T, ? extends Collection<T>> next) {
+    public static <T> Set<T> reachable(Collection<T> starts, Function<T, ? extends Collection<T>> next) {
         return search(starts, next, cycle -> {});
     }
 
     /** A depth-first search that returns the jobs in post-order, and shows each cycle that it closes as a view of its path. */
     private static <T> Set<T> search(
-            Collection<T> starts,
-            Function<T, ? extends Collection<T>> next,
-            Consumer<List<T>> cycles) {
+            Collection<T> starts, Function<T, ? extends Collection<T>> next, Consumer<List<T>> cycles) {
         Set<T> done = new LinkedHashSet<>();
         List<T> path = new ArrayList<>();
         Map<T, Integer> depths = new HashMap<>();

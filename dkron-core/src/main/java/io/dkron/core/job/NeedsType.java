@@ -22,8 +22,16 @@ final class NeedsType extends FieldType<List<Need>> {
                     ValueSchema.TEXT.format("condition"),
                     "Condition",
                     "success (the default), failure, always, or an exit code: exit:3."),
-            new Key("when", ValueConditionType.SCHEMA, "Result", "For each key of the parent's result, the values of which it must have one."),
-            new Key("optional", ValueSchema.of(ValueSchema.Type.BOOLEAN), "Optional", "The job also starts if this parent was not needed, as long as another one ran."));
+            new Key(
+                    "when",
+                    ValueConditionType.SCHEMA,
+                    "Result",
+                    "For each key of the parent's result, the values of which it must have one."),
+            new Key(
+                    "optional",
+                    ValueSchema.of(ValueSchema.Type.BOOLEAN),
+                    "Optional",
+                    "The job also starts if this parent was not needed, as long as another one ran."));
     private static final List<String> KEYS = NEED.keyNames();
 
     NeedsType() {
@@ -59,14 +67,19 @@ final class NeedsType extends FieldType<List<Need>> {
         // A placeholder for a wrong condition keeps the indexes of later problems right.
         return job.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Need(new JobName(job), on.orElse(Need.Outcome.SUCCESS), ValueConditionType.read(need, "when"), need.bool("optional", false)));
+                : Optional.of(new Need(
+                        new JobName(job),
+                        on.orElse(Need.Outcome.SUCCESS),
+                        ValueConditionType.read(need, "when"),
+                        need.bool("optional", false)));
     }
 
     @Override
     void check(String name, List<Need> needs, Problems problems) {
         problems.unless(needs.size() <= MAX_NEEDS, name, "must have at most " + MAX_NEEDS + " entries");
         for (int i = 0; i < needs.size(); i++) {
-            ValueConditionType.checkOnResult(name + "[" + i + "].when", needs.get(i).when(), problems);
+            ValueConditionType.checkOnResult(
+                    name + "[" + i + "].when", needs.get(i).when(), problems);
         }
     }
 
@@ -123,8 +136,9 @@ final class NeedsType extends FieldType<List<Need>> {
     @Override
     long footprint(List<Need> needs) {
         return needs.stream()
-                .mapToLong(
-                        need -> 2L * Footprint.ENTRY + Footprint.text(need.job().value()) + ValueConditionType.footprintOf(need.when()))
+                .mapToLong(need -> 2L * Footprint.ENTRY
+                        + Footprint.text(need.job().value())
+                        + ValueConditionType.footprintOf(need.when()))
                 .sum();
     }
 

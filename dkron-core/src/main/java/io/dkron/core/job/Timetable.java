@@ -1,7 +1,7 @@
 package io.dkron.core.job;
 
-import java.time.Duration;
 import io.dkron.core.schedule.WorkCalendar;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Map;

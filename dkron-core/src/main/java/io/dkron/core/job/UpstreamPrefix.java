@@ -4,6 +4,9 @@ package io.dkron.core.job;
 public final class UpstreamPrefix {
     public static final String COMMON = "DKRON_FROM_";
 
+    /** Of the variable with a parent's state. No result can become one, since theirs have another prefix. */
+    public static final String STATE = "DKRON_PARENT_";
+
     private UpstreamPrefix() {}
 
     /** {@code DKRON_FROM_LOAD_RATES_} for {@code load-rates}. Characters that a shell's variable cannot have become {@code _}. */

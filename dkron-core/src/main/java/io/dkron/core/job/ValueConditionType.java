@@ -45,7 +45,8 @@ final class ValueConditionType extends FieldType<ValueCondition> {
                             entry.getKey(),
                             values.stream()
                                     .limit(MAX_VALUES + 1)
-                                    .flatMap(value -> ParameterValues.text(value, why -> fields.wrong(path, why)).stream())
+                                    .flatMap(value ->
+                                            ParameterValues.text(value, why -> fields.wrong(path, why)).stream())
                                     .toList());
                 });
         return new ValueCondition(allowed);
@@ -87,18 +88,20 @@ final class ValueConditionType extends FieldType<ValueCondition> {
         problems.unless(
                 job.hasParents(), "when", "is only for a job with parents; put a job that checks before this one");
         StepBudget budget = new StepBudget(JobParameter.MAX_PATTERN_STEPS);
-        job.get(JobFields.WHEN).allowed().forEach((key, values) -> job.get(JobFields.PARAMS).stream()
-                .filter(parameter -> parameter.name().equals(key))
-                .findFirst()
-                .ifPresentOrElse(
-                        parameter -> values.stream()
-                                .filter(any -> problems.isEmpty()) // only a valid declaration can judge values
-                                .flatMap(value -> parameter.fault(value, budget).stream())
-                                .findFirst()
-                                .ifPresent(why -> problems.add("when." + key, why)),
-                        () -> problems.add(
-                                "when." + key,
-                                "is not among the job's params; a condition on a result belongs into needs")));
+        job.get(JobFields.WHEN)
+                .allowed()
+                .forEach((key, values) -> job.get(JobFields.PARAMS).stream()
+                        .filter(parameter -> parameter.name().equals(key))
+                        .findFirst()
+                        .ifPresentOrElse(
+                                parameter -> values.stream()
+                                        .filter(any -> problems.isEmpty()) // only a valid declaration can judge values
+                                        .flatMap(value -> parameter.fault(value, budget).stream())
+                                        .findFirst()
+                                        .ifPresent(why -> problems.add("when." + key, why)),
+                                () -> problems.add(
+                                        "when." + key,
+                                        "is not among the job's params; a condition on a result belongs into needs")));
     }
 
     @Override

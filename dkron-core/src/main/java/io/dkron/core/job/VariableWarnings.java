@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** Warns of variables that a command reads, but that no run of its job gets. Stateless. */
 public final class VariableWarnings {
-    private static final String PARENT_PREFIX = "DKRON_PARENT_";
+
     private static final int MAX_WARNINGS = 5;
     private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^[ \\t]*+#.*");
     private static final Pattern ARITHMETIC = Pattern.compile("\\$\\(\\([^()]*+");
@@ -49,7 +49,7 @@ public final class VariableWarnings {
 
     private static boolean belongsTo(String variable, String resultPrefix) {
         String parent = resultPrefix.substring(UpstreamPrefix.COMMON.length(), resultPrefix.length() - 1);
-        return variable.startsWith(resultPrefix) || variable.equals(PARENT_PREFIX + parent);
+        return variable.startsWith(resultPrefix) || variable.equals(UpstreamPrefix.STATE + parent);
     }
 
     private static Problem warning(String variable, String reason) {

@@ -42,7 +42,8 @@ public record BlockedJobFinder(
                 .flatMap(name -> jobs.apply(name).stream())
                 .filter(job -> !job.disabledOrRetired()
                         && (job.get(JobFields.JOIN) == Join.ALL || job.needs().size() == 1)
-                        && job.needs().stream().anyMatch(need -> need.job().equals(parent) && need.on() == Need.Outcome.SUCCESS))
+                        && job.needs().stream()
+                                .anyMatch(need -> need.job().equals(parent) && need.on() == Need.Outcome.SUCCESS))
                 .map(JobDefinition::name)
                 .toList();
     }

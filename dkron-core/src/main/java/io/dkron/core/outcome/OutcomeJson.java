@@ -48,7 +48,7 @@ public final class OutcomeJson {
         unlessEmpty(json, "reason", outcome.reason().code());
         unlessEmpty(json, "note", outcome.reason().note());
         outcome.reason().parents().forEach(parent -> json.text("parent", parent.value()));
- unlessEmpty(json, "chain", outcome.chain());
+        unlessEmpty(json, "chain", outcome.chain());
         outcome.run().ifPresent(run -> write(json, run));
         json.time("written", outcome.stamp().at());
         outcome.stamp().restored().ifPresent(at -> json.time("restored", at));
@@ -111,7 +111,11 @@ public final class OutcomeJson {
                 WorkUnit.read(in).orElseThrow(),
                 number(in, "version"),
                 ChainRunJson.end(in),
-                new StepReason(in.text("reason", ""), in.raw("parent").map(name -> new JobName(name.toString())).stream().toList(), in.text("note", "")),
+                new StepReason(
+                        in.text("reason", ""),
+                        in.raw("parent").map(name -> new JobName(name.toString())).stream()
+                                .toList(),
+                        in.text("note", "")),
                 in.text("chain", ""),
                 run,
                 new OutcomeRecord.Stamp(

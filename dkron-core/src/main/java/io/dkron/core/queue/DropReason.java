@@ -22,8 +22,8 @@ public enum DropReason {
     JOB_DISABLED("the job was disabled while it waited"),
     JOB_DELETED("the job was deleted while it waited"),
     ROLLBACK("the store went back in time, so it is unknown whether it ran"),
- MISSING_KEY("a result lacks a key that its condition needs"),
- CHAIN_TIMEOUT("its chain_timeout had passed");
+    MISSING_KEY("a result lacks a key that its condition needs"),
+    CHAIN_TIMEOUT("its chain_timeout had passed");
 
     private final String description;
 
@@ -66,8 +66,8 @@ public enum DropReason {
             case NO_TARGET -> Optional.of(MissedFirings.Reason.NO_TARGET);
             case RESULTS_TOO_LARGE -> Optional.of(MissedFirings.Reason.RESULTS_TOO_LARGE);
             case MISSING_KEY -> Optional.of(MissedFirings.Reason.MISSING_KEY);
- case CHAIN_TIMEOUT -> Optional.of(MissedFirings.Reason.CHAIN_TIMEOUT);
- case ROLLBACK -> Optional.of(MissedFirings.Reason.ROLLBACK);
+            case CHAIN_TIMEOUT -> Optional.of(MissedFirings.Reason.CHAIN_TIMEOUT);
+            case ROLLBACK -> Optional.of(MissedFirings.Reason.ROLLBACK);
         };
     }
 }

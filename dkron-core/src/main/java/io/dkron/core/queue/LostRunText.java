@@ -28,7 +28,9 @@ public final class LostRunText {
         return "has " + (lost.size() == 1 ? "a lost run" : lost.size() + " lost runs") + " on "
                 + names(lost.stream().map(LostRunText::machineOf))
                 + ". Blocked: " + String.join("; ", blocked)
-                + (lost.stream().anyMatch(run -> run.isReleased() || run.details().kubernetesJob().isPresent())
+                + (lost.stream()
+                                .anyMatch(run -> run.isReleased()
+                                        || run.details().kubernetesJob().isPresent())
                         ? ". If its Job in Kubernetes is gone, free that"
                         : ". If the machine is gone, free that")
                 + (mayRepeat ? " (add --retry to run the work again)" : "")

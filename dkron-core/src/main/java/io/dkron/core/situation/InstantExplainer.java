@@ -225,7 +225,9 @@ final class InstantExplainer {
                 verdict.run().flatMap(OutcomeRecord::mark).filter(any -> verdict.state() == VerdictState.SUCCESS);
         if (verdict.isUntaken() && verdict.run().isPresent()) {
             return Optional.of(new SituationReason(
-                    SKIPPED, StepExplainer.NOT_NEEDED, "Not needed for " + time + ": a later run above it has taken another branch."));
+                    SKIPPED,
+                    StepExplainer.NOT_NEEDED,
+                    "Not needed for " + time + ": a later run above it has taken another branch."));
         }
         if (verdict.state() == VerdictState.STALE) {
             return Optional.of(new SituationReason(

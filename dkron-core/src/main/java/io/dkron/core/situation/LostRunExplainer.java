@@ -40,7 +40,11 @@ record LostRunExplainer(JobFacts facts) {
                     SituationState.UNKNOWN,
                     "lost",
                     run.isReleased() || run.details().kubernetesJob().isPresent()
- ? "A run is lost: no node can find its Job in Kubernetes" + run.details().kubernetesJob().map(name -> ", " + name).orElse("") + ", which may still run."
+                            ? "A run is lost: no node can find its Job in Kubernetes"
+                                    + run.details()
+                                            .kubernetesJob()
+                                            .map(name -> ", " + name)
+                                            .orElse("") + ", which may still run."
                             : "A run is lost: " + run.node() + " is out of reach, and may still run it.");
             return withRemedy(WaitExplainer.about(run, reason), job.definition(), run);
         });

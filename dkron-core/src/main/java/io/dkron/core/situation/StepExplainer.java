@@ -180,8 +180,7 @@ final class StepExplainer {
                         .map(parent -> " --from " + parent)
                         .findFirst()
                         .orElse("");
-        if (own.filter(step -> resumes.resumeReaches(run, chain.steps(), step))
-                .isPresent()) {
+        if (own.filter(step -> resumes.resumeReaches(run, chain.steps(), step)).isPresent()) {
             return linked.with("resumable", true).withAdvice("Once the cause is fixed: " + command);
         }
         List<JobName> suspended = resumes.suspended(run, chain.steps().values());
@@ -206,7 +205,7 @@ final class StepExplainer {
                     case DEFERRED -> Optional.of(ofDeferred(job, step, when));
                     case NOT_REACHED -> Optional.of(ofUnreached(step, chain, when));
                     case SKIPPED -> Optional.of(stated(SKIPPED, "Skipped" + when, step));
- case FAILED -> Optional.of(stated(SKIPPED, "Failed without a start" + when, step));
+                    case FAILED -> Optional.of(stated(SKIPPED, "Failed without a start" + when, step));
                     case CANCELLED ->
                         Optional.of(new SituationReason(
                                 SKIPPED, "cancelled", "Skipped" + when + DropReason.CANCELLED.description() + "."));
@@ -268,7 +267,9 @@ final class StepExplainer {
                     SKIPPED,
                     NOT_NEEDED,
                     "Not needed" + when
-                            + step.reason().visibleTo(facts::isVisible).describe(facts.names(step.reason().parents())) + ".");
+                            + step.reason()
+                                    .visibleTo(facts::isVisible)
+                                    .describe(facts.names(step.reason().parents())) + ".");
         }
         List<String> phrases = causes.stream()
                 .map(name -> facts.name(name) + " "

@@ -2,7 +2,6 @@ package io.dkron.core.verdict;
 
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.chain.StepReason;
-import io.dkron.core.chain.StepState;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
@@ -163,8 +162,7 @@ final class OutcomeRetention {
                     && follower.definition().parents().contains(job.name())) {
                 OutcomeRecord run = verdict.run().orElseThrow();
                 changes.put(
-                        follower,
-                        run.become(run.state(), StepReason.OUTDATED).storable());
+                        follower, run.become(run.state(), StepReason.OUTDATED).storable());
             }
         }
         for (OutcomeRecord record : candidate.stored()) {

@@ -1,6 +1,5 @@
 package io.dkron.core.verdict;
 
-import io.dkron.core.outcome.OutcomeRecord;
 import io.dkron.core.chain.BranchRule;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.job.Job;
@@ -8,6 +7,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Join;
 import io.dkron.core.job.Need;
+import io.dkron.core.outcome.OutcomeRecord;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -77,10 +77,13 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
                     .allMatch(run -> run.group() <= decision.end().group());
         }
         // If the conditions are met by now, that is the effect of an edit unless a parent has run since.
-        return (hasUntaken() || !waived.isEmpty()) && (fulfilment() == Fulfilment.NOT_NEEDED
+        return (hasUntaken() || !waived.isEmpty())
+                && (fulfilment() == Fulfilment.NOT_NEEDED
                         || (fulfilment() == Fulfilment.MET
                                 && met().flatMap(parent -> parent.run().stream())
-                                        .noneMatch(run -> run.stamp().at().isAfter(decision.stamp().at()))));
+                                        .noneMatch(run -> run.stamp()
+                                                .at()
+                                                .isAfter(decision.stamp().at()))));
     }
 
     /** The parent whose newest result lacks a key that the job's condition names, and that key. */
@@ -88,7 +91,8 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
         return job.definition().needs().stream()
                 .flatMap(need -> last(need.job()).stream()
                         .filter(parent -> parent.state() != VerdictState.NOT_NEEDED)
-                        .flatMap(parent -> parent.end()
+                        .flatMap(parent -> parent
+                                .end()
                                 .filter(end -> !end.oversized() && BranchRule.isJudged(need, end))
                                 .flatMap(end -> need.when().missingKey(end.result()))
                                 .map(key -> Map.entry(parent, key))
@@ -99,7 +103,8 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
     /** Whether it depends on {@code when} whether the job starts after its parents. */
     boolean hasValueCondition() {
         return job.definition().isSet(JobFields.WHEN)
-                || job.definition().needs().stream().anyMatch(need -> !need.when().isEmpty());
+                || job.definition().needs().stream()
+                        .anyMatch(need -> !need.when().isEmpty());
     }
 
     /** The parents that have to run before the job can, although the work had ended without them. */
@@ -112,9 +117,12 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
     Fulfilment fulfilment() {
         Set<Fulfilment> each = job.definition().needs().stream()
                 .filter(need -> !waived.contains(need.job()))
-                .map(need -> last(need.job()).map(parent -> fulfilment(need, parent)).orElse(Fulfilment.NOT_NEEDED))
+                .map(need ->
+                        last(need.job()).map(parent -> fulfilment(need, parent)).orElse(Fulfilment.NOT_NEEDED))
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(Fulfilment.class)));
-        if (each.isEmpty()) { return Fulfilment.NOT_NEEDED; } else if (needsAny() && each.contains(Fulfilment.MET)) {
+        if (each.isEmpty()) {
+            return Fulfilment.NOT_NEEDED;
+        } else if (needsAny() && each.contains(Fulfilment.MET)) {
             return Fulfilment.MET;
         } else if (needsAny() && each.size() > 1) {
             each.remove(Fulfilment.NOT_NEEDED);
@@ -125,7 +133,8 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
     /** Whether a parent keeps the job from starting, even if all these succeed. */
     boolean staysBrokenWithout(Set<Verdict> repaired) {
         return !needsAny()
-                && job.definition().needs().stream().anyMatch(need -> last(need.job())
+                && job.definition().needs().stream()
+                        .anyMatch(need -> last(need.job())
                                 .filter(parent -> !repaired.contains(parent)
                                         && !parent.state().isUnderWay())
                                 .filter(parent -> parent.isAdded()
@@ -135,10 +144,13 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
     }
 
     /** It leaves {@code when} to the leader, whose decision is stored. */
-    static Fulfilment fulfilment(Need need, Verdict parent) { boolean regular = need.on().isMetBySuccess(); return switch (parent.state()) {
+    static Fulfilment fulfilment(Need need, Verdict parent) {
+        boolean regular = need.on().isMetBySuccess();
+        return switch (parent.state()) {
             case CANCELLED -> regular ? Fulfilment.CANCELLED : Fulfilment.NOT_NEEDED;
             case UNKNOWN -> Fulfilment.UNKNOWN;
-            case NOT_NEEDED -> (need.on() == Need.Outcome.ALWAYS && need.when().isEmpty()) || (regular && parent.isAdded())
+            case NOT_NEEDED ->
+                (need.on() == Need.Outcome.ALWAYS && need.when().isEmpty()) || (regular && parent.isAdded())
                         ? Fulfilment.MET
                         : regular && parent.reason().equals(StepReason.INACTIVE)
                                 ? Fulfilment.BROKEN
@@ -148,7 +160,10 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
                         ? Fulfilment.MET
                         : Fulfilment.NOT_NEEDED;
             case FAILED ->
-                parent.end().map(end -> BranchRule.isJudged(need, end)).orElse(need.on() == Need.Outcome.FAILURE && need.when().isEmpty())
+                parent.end()
+                                .map(end -> BranchRule.isJudged(need, end))
+                                .orElse(need.on() == Need.Outcome.FAILURE
+                                        && need.when().isEmpty())
                         ? Fulfilment.MET
                         : regular ? Fulfilment.BROKEN : Fulfilment.NOT_NEEDED;
             case MISSED, NOT_REACHED, RUNNING, WAITING -> regular ? Fulfilment.BROKEN : Fulfilment.NOT_NEEDED;

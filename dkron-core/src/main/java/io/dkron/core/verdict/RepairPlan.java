@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  * @param follows the verdicts whose jobs run after these starts, even if they have succeeded before
  * @param conditional those of {@code follows} that run only if a {@code when} holds
  */
-public record RepairPlan(List<Resume> resumes, List<Range> backfills, List<Verdict> follows, Set<Verdict> conditional, List<Left> left) {
+public record RepairPlan(
+        List<Resume> resumes, List<Range> backfills, List<Verdict> follows, Set<Verdict> conditional, List<Left> left) {
     /** The jobs that its resumes and backfills start. */
     public List<JobName> startedJobs() {
         return starts().map(Verdict::job).distinct().toList();

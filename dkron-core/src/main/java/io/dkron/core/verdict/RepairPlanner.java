@@ -43,7 +43,7 @@ public final class RepairPlanner {
     private final Map<JobName, RepairPlan.Range> backfills = new LinkedHashMap<>();
     private final List<Verdict> follows = new ArrayList<>();
     private final Set<Verdict> conditional = new HashSet<>();
- private final List<RepairPlan.Left> left = new ArrayList<>();
+    private final List<RepairPlan.Left> left = new ArrayList<>();
 
     /** @param included those of {@code UNKNOWN} and {@code CANCELLED} that the caller wants run too, and {@code NOT_NEEDED} for added jobs */
     public RepairPlanner(VerdictReader verdicts, Caller caller, Set<VerdictState> included, Predicate<Job> suspended) {
@@ -126,7 +126,8 @@ public final class RepairPlanner {
     }
 
     private void add(Job job, Verdict verdict) {
-        if (verdict.state().isUnderWay() || (verdict.state() == VerdictState.NOT_NEEDED && !verdict.isAdded() && !verdict.isUntaken())) {
+        if (verdict.state().isUnderWay()
+                || (verdict.state() == VerdictState.NOT_NEEDED && !verdict.isAdded() && !verdict.isUntaken())) {
             return;
         }
         ParentVerdicts parents = verdicts.parentsOf(job, verdict.unit());
@@ -139,7 +140,10 @@ public final class RepairPlanner {
             require(parents);
         }
         boolean lacksParent = isFollowing && parents.staysBrokenWithout(reached);
-        if (isSuccess && (!isFollowing || lacksParent || (verdict.isUntaken() && whySkipped(job).isPresent()))) {
+        if (isSuccess
+                && (!isFollowing
+                        || lacksParent
+                        || (verdict.isUntaken() && whySkipped(job).isPresent()))) {
             return;
         } else if (lacksParent) {
             left.add(new RepairPlan.Left(verdict, BLOCKED));
@@ -181,14 +185,18 @@ public final class RepairPlanner {
             return Optional.of(
                     "its parents ran with different values of an inherited parameter; run all with the same");
         }
-        return whyKeyIsMissing(job, verdict, parents).or(() -> whyNotStartable(job))
+        return whyKeyIsMissing(job, verdict, parents)
+                .or(() -> whyNotStartable(job))
                 .or(() -> Optional.ofNullable(scopes.withheld().get(verdict)))
                 .or(() -> start(job, verdict, parents));
     }
 
     /** Only if the leader has failed the job for that, since with {@code join: any} another parent may do. */
     private Optional<String> whyKeyIsMissing(Job job, Verdict verdict, ParentVerdicts parents) {
-        return verdicts.index().of(job).find(verdict.unit()).flatMap(JobOutcomes.UnitRecords::decision)
+        return verdicts.index()
+                .of(job)
+                .find(verdict.unit())
+                .flatMap(JobOutcomes.UnitRecords::decision)
                 .filter(decision -> decision.reason().code().equals(StepReason.MISSING_KEY))
                 .flatMap(decision -> parents.missingKey())
                 .map(missing -> whereToBegin(missing.getKey(), "lacks the key " + missing.getValue()));

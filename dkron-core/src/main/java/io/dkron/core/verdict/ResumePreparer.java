@@ -86,7 +86,9 @@ public record ResumePreparer(VerdictReader verdicts) {
                                 : each)
                         .toList(),
                 chain.updated(),
-                chain.seen(), chain.readAt(), false));
+                chain.seen(),
+                chain.readAt(),
+                false));
     }
 
     /** @param stored reads the steps of a chain run with their results */
@@ -107,7 +109,9 @@ public record ResumePreparer(VerdictReader verdicts) {
                         .orElse(prepared.run()),
                 prepared.steps(),
                 resume.isNew() ? resume.chain().steps().keySet() : prepared.updated(),
-                prepared.seen(), prepared.readAt(), true);
+                prepared.seen(),
+                prepared.readAt(),
+                true);
     }
 
     /**
@@ -122,7 +126,12 @@ public record ResumePreparer(VerdictReader verdicts) {
                         .equals(Optional.ofNullable(prepared.seen().get(step.job()))));
         return unchanged
                 ? Optional.of(new ChainRunRecords(
-                        prepared.run(), prepared.steps(), prepared.updated(), prepared.seen(), readAt(), prepared.repair()))
+                        prepared.run(),
+                        prepared.steps(),
+                        prepared.updated(),
+                        prepared.seen(),
+                        readAt(),
+                        prepared.repair()))
                 : Optional.empty();
     }
 
@@ -192,7 +201,9 @@ public record ResumePreparer(VerdictReader verdicts) {
 
     /** The step with a later success, or a later decision that it is not needed, in place of its own outcome. */
     private ChainStep adopted(ChainStep step, Optional<Verdict> verdict) {
-        if (step.state() != StepState.DEFERRED && !step.status().isNotNeeded() && verdict.filter(this::isWaived).isPresent()) {
+        if (step.state() != StepState.DEFERRED
+                && !step.status().isNotNeeded()
+                && verdict.filter(this::isWaived).isPresent()) {
             return step.notNeeded(StepReason.of(StepReason.WHEN), 0);
         }
         return verdict.filter(any -> step.state() != StepState.DEFERRED)

@@ -1,13 +1,11 @@
 package io.dkron.core.verdict;
 
-import io.dkron.core.chain.StepReason;
-import io.dkron.core.job.Lineage;
-import java.util.function.Predicate;
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunIds;
+import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.Trigger;
@@ -15,6 +13,7 @@ import io.dkron.core.execution.UsedRun;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.Need;
 import io.dkron.core.job.ParameterValues;
@@ -40,6 +39,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -250,7 +250,8 @@ public final class VerdictReader {
     ParentVerdicts parentsOf(Job job, WorkUnit unit) {
         ParentVerdicts all = new ParentVerdicts(job, byParent(job, unit), Set.of());
         Set<JobName> waived = job.definition().needs().stream()
-                .filter(need -> need.optional() && all.last(need.job()).filter(this::isExcused).isPresent())
+                .filter(need -> need.optional()
+                        && all.last(need.job()).filter(this::isExcused).isPresent())
                 .map(Need::job)
                 .collect(Collectors.toSet());
         return waived.isEmpty() ? all : new ParentVerdicts(job, all.byParent(), waived);
@@ -261,9 +262,11 @@ public final class VerdictReader {
         if (verdict.isUntaken()) {
             return true;
         }
-        Predicate<Verdict> isLeftOut = each -> each.state() == VerdictState.NOT_NEEDED && each.reason().equals(StepReason.CONDITION);
+        Predicate<Verdict> isLeftOut =
+                each -> each.state() == VerdictState.NOT_NEEDED && each.reason().equals(StepReason.CONDITION);
         return isLeftOut.test(verdict)
-                && Lineage.reachable(List.of(verdict), each -> isLeftOut.test(each) ? unmetParents(each) : List.of()).stream()
+                && Lineage.reachable(List.of(verdict), each -> isLeftOut.test(each) ? unmetParents(each) : List.of())
+                        .stream()
                         .allMatch(each -> each.state() == VerdictState.STALE
                                 || (each.state().isDone() && !each.reason().equals(StepReason.INACTIVE)));
     }
@@ -329,7 +332,9 @@ public final class VerdictReader {
             JobOutcomes own = index.of(job);
             boolean needsIt = !ParentVerdicts.needsAny(job)
                     && job.definition().needs().stream()
-                            .anyMatch(need -> without.contains(need.job()) && need.on() == Need.Outcome.SUCCESS && !need.optional());
+                            .anyMatch(need -> without.contains(need.job())
+                                    && need.on() == Need.Outcome.SUCCESS
+                                    && !need.optional());
             Optional<OutcomeRecord> run = Optional.of(job)
                     .filter(any -> needsIt)
                     .flatMap(any -> own.find(index.below(own, root, unit)))

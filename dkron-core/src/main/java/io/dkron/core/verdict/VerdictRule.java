@@ -44,7 +44,9 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
             Optional<Instant> restored) {}
 
     Verdict decide() {
-        return underWay().or(this::byLatestDecision).orElseGet(() -> own.runs.isEmpty() ? withoutRun() : ofRun(own.runs.get(0)));
+        return underWay()
+                .or(this::byLatestDecision)
+                .orElseGet(() -> own.runs.isEmpty() ? withoutRun() : ofRun(own.runs.get(0)));
     }
 
     private Verdict verdict(VerdictState state, String reason) {
@@ -85,9 +87,11 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
     private Optional<Verdict> byLatestDecision() {
         Optional<OutcomeRecord> latest = own.decision()
                 .filter(decision -> own.runs.stream().allMatch(run -> run.version() <= decision.version()));
-        return latest.filter(decision -> decision.end().isNotNeeded() && facts.parents().leavesUntaken(decision))
+        return latest.filter(decision ->
+                        decision.end().isNotNeeded() && facts.parents().leavesUntaken(decision))
                 .map(decision -> verdict(VerdictState.NOT_NEEDED, StepReason.WHEN))
-                .or(() -> latest.filter(decision -> Verdict.FAILED_UNSTARTED.contains(decision.reason().code()))
+                .or(() -> latest.filter(decision -> Verdict.FAILED_UNSTARTED.contains(
+                                decision.reason().code()))
                         .flatMap(this::ofDecision));
     }
 
@@ -107,7 +111,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
         StalenessRule.Freshness freshness = new StalenessRule(run, facts.used(), facts.restored()).decide();
         if (freshness == StalenessRule.Freshness.FRESH || isOff()) {
             String mark = run.mark().isPresent() ? StepReason.MARKED : "";
- return verdict(VerdictState.SUCCESS, run.end().isTolerated() ? StepReason.TOLERATED : mark);
+            return verdict(VerdictState.SUCCESS, run.end().isTolerated() ? StepReason.TOLERATED : mark);
         }
         return freshness == StalenessRule.Freshness.STALE
                 ? verdict(VerdictState.STALE, StepReason.PARENTS)
@@ -150,7 +154,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
         VerdictState skipped = reason.equals(StepReason.OUTDATED) ? VerdictState.NOT_REACHED : VerdictState.MISSED;
         return switch (decision.state()) {
             case SUCCESS -> Optional.of(verdict(VerdictState.SUCCESS, reason)); // a mark for a failure without a run
- case UNKNOWN -> Optional.of(verdict(VerdictState.UNKNOWN, reason));
+            case UNKNOWN -> Optional.of(verdict(VerdictState.UNKNOWN, reason));
             case CANCELLED -> Optional.of(unlessRestored(decision, VerdictState.CANCELLED, ""));
             case FAILED -> Optional.of(unlessRestored(decision, VerdictState.FAILED, reason));
             case SKIPPED ->
@@ -171,8 +175,9 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
         return switch (miss.reason()) {
             case ROLLBACK -> Optional.of(verdict(VerdictState.UNKNOWN, reason));
             case CANCELLED -> Optional.of(verdict(VerdictState.CANCELLED, ""));
-            case MISSING_KEY, CHAIN_TIMEOUT -> Optional.empty(); // its decision has told that, and may have been revised
- case INCOMPLETE_PERIOD ->
+            case MISSING_KEY, CHAIN_TIMEOUT ->
+                Optional.empty(); // its decision has told that, and may have been revised
+            case INCOMPLETE_PERIOD ->
                 byParents().isForgotten() && !restored
                         ? Optional.of(verdict(VerdictState.MISSED, reason))
                         : Optional.empty();
@@ -210,7 +215,8 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
         return switch (fulfilment) {
             case CANCELLED -> verdict(VerdictState.CANCELLED, StepReason.PARENTS);
             case BROKEN -> verdict(VerdictState.NOT_REACHED, StepReason.CONDITION);
-            case NOT_NEEDED -> verdict(VerdictState.NOT_NEEDED, facts.parents().hasUntaken() ? StepReason.WHEN : StepReason.CONDITION);
+            case NOT_NEEDED ->
+                verdict(VerdictState.NOT_NEEDED, facts.parents().hasUntaken() ? StepReason.WHEN : StepReason.CONDITION);
             case UNKNOWN, MET ->
                 own.decision()
                         // Its branch may have been untaken, by a run that is forgotten.
@@ -220,7 +226,11 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                         .map(decision -> unlessRestored(
                                 decision,
                                 VerdictState.NOT_REACHED,
-                                decision.end().isNotNeeded() && decision.reason().code().equals(StepReason.WHEN) ? StepReason.OUTDATED : decision.reason().code())).orElseGet(() -> fulfilment == ParentVerdicts.Fulfilment.MET
+                                decision.end().isNotNeeded()
+                                                && decision.reason().code().equals(StepReason.WHEN)
+                                        ? StepReason.OUTDATED
+                                        : decision.reason().code()))
+                        .orElseGet(() -> fulfilment == ParentVerdicts.Fulfilment.MET
                                 ? withoutRecord(facts.enablers().get())
                                 : verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD));
         };

@@ -1,20 +1,16 @@
 package io.dkron.core.worker;
 
+import io.dkron.core.execution.ChainContext;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.RunVariables;
 import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.JobName;
-import io.dkron.core.job.UpstreamPrefix;
 import io.dkron.core.time.GoDuration;
 import io.dkron.core.time.Rfc3339;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * A run that a worker has claimed, with what it needs to start it.
@@ -44,7 +40,14 @@ public record RunGrant(
         grant.put("timezone", timezone());
         grant.put("timeout_ms", timeoutMillis());
         grant.put("upstream", execution.input().upstream());
-        grant.putAll(context(RunVariables.of(execution, zone, params, Map.of()).run(), job.parents()));
+        if (!execution.input().chain().isEmpty()) {
+            grant.put("chain_run", execution.input().chain());
+        }
+        ChainContext context = execution.input().context();
+        context.previous().ifPresent(at -> grant.put("previous_scheduled_at", Rfc3339.format(at)));
+        if (!context.parents().isEmpty()) {
+            grant.put("parent_states", context.parents());
+        }
         // As text, so that the worker's own JSON library reads it as it was sent.
         execution
                 .input()
@@ -55,28 +58,6 @@ public record RunGrant(
                                 "key", task.key(), "payload", task.payload().isEmpty() ? "null" : task.payload())));
         grant.put("params", params);
         return grant;
-    }
-
-    /** From the variables that a process would get, so that a method sees the same. */
-    static Map<String, Object> context(Map<String, String> variables, List<JobName> parents) {
-        Map<String, Object> context = new TreeMap<>();
-        Optional.ofNullable(variables.get("DKRON_CHAIN_RUN")).ifPresent(id -> context.put("chain_run", id));
-        Optional.ofNullable(variables.get("DKRON_PREVIOUS_SCHEDULED_AT"))
-                .ifPresent(at -> context.put("previous_scheduled_at", at));
-        Map<String, String> states = new TreeMap<>();
-        for (JobName parent : parents) {
-            Optional.ofNullable(variables.get(parentVariable(parent.value())))
-                    .ifPresent(state -> states.put(parent.value(), state));
-        }
-        if (!states.isEmpty()) {
-            context.put("parent_states", states);
-        }
-        return context;
-    }
-
-    private static String parentVariable(String job) {
-        String prefix = UpstreamPrefix.of(job);
-        return "DKRON_PARENT_" + prefix.substring(UpstreamPrefix.COMMON.length(), prefix.length() - 1);
     }
 
     private String timezone() {

@@ -4,26 +4,13 @@ import static io.dkron.core.engine.PipelineBench.daily;
 import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
-import io.dkron.core.chain.StepReason;
 import io.dkron.core.cluster.MemberStatus;
-import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
-import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunOrder;
-import io.dkron.core.execution.Termination;
-import io.dkron.core.feature.Feature;
-import io.dkron.core.job.Alert;
-import io.dkron.core.job.JobFeatures;
-import io.dkron.core.job.JobName;
-import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.Verdict;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class AllowFailureTest {

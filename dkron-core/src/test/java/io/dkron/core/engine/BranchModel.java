@@ -62,7 +62,7 @@ final class BranchModel {
 
     private static final String WITH_PARENTS = "its parents";
 
-/** Each after its parents. The simulation edits them. */
+    /** Each after its parents. The simulation edits them. */
     private final Map<String, Step> steps;
 
     final boolean dry;
@@ -116,7 +116,9 @@ final class BranchModel {
 
     Map<String, String> parentStates(String job) {
         Map<String, String> states = new TreeMap<>();
-        steps.get(job).edges().forEach(edge -> states.put(edge.parent(), state(edge.parent()).text()));
+        steps.get(job)
+                .edges()
+                .forEach(edge -> states.put(edge.parent(), state(edge.parent()).text()));
         return states;
     }
 
@@ -132,12 +134,15 @@ final class BranchModel {
     }
 
     private List<Edge> required(String job) {
-        return steps.get(job).edges().stream().filter(edge -> !(edge.optional() && state(edge.parent()) == State.NOT_NEEDED)).toList();
+        return steps.get(job).edges().stream()
+                .filter(edge -> !(edge.optional() && state(edge.parent()) == State.NOT_NEEDED))
+                .toList();
     }
 
     /** Whether it was left out with its parents, but an edit has made those optional. */
     boolean isEnabledByEdit(String job) {
-        return cells.get(job).chosenBy().equals(WITH_PARENTS) && required(job).stream().allMatch(this::isMet);
+        return cells.get(job).chosenBy().equals(WITH_PARENTS)
+                && required(job).stream().allMatch(this::isMet);
     }
 
     private Cell byParents(String job, Instant now) {
@@ -146,7 +151,9 @@ final class BranchModel {
         if (unmet.stream().anyMatch(edge -> !state(edge.parent()).isDone())) {
             return Cell.of(State.NOT_REACHED);
         }
-        return required.isEmpty() || !unmet.isEmpty() ? new Cell(State.NOT_NEEDED, -1, Optional.empty(), WITH_PARENTS) : byValues(job, now);
+        return required.isEmpty() || !unmet.isEmpty()
+                ? new Cell(State.NOT_NEEDED, -1, Optional.empty(), WITH_PARENTS)
+                : byValues(job, now);
     }
 
     private boolean isMet(Edge edge) {
@@ -161,7 +168,9 @@ final class BranchModel {
 
     private Cell byValues(String job, Instant now) {
         Step step = steps.get(job);
-        List<Edge> judged = step.edges().stream().filter(edge -> !edge.modes().isEmpty() && isMet(edge)).toList();
+        List<Edge> judged = step.edges().stream()
+                .filter(edge -> !edge.modes().isEmpty() && isMet(edge))
+                .toList();
         if (judged.stream().anyMatch(edge -> cells.get(edge.parent()).mode().isEmpty())) {
             return Cell.of(State.MISSING_KEY);
         }

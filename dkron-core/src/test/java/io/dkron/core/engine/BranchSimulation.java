@@ -1,6 +1,5 @@
 package io.dkron.core.engine;
 
-import java.util.EnumSet;
 import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,6 +20,7 @@ import io.dkron.core.verdict.VerdictReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +42,7 @@ final class BranchSimulation {
             List.of(Set.of(), Set.of(), Set.of(), Set.of("all"), Set.of("new"), Set.of("all", "new"));
 
     /** To show that the seeds reach all ends. */
- final Set<State> seen = EnumSet.noneOf(State.class);
+    final Set<State> seen = EnumSet.noneOf(State.class);
 
     private final Random random;
     private final VerdictBench pipeline = new VerdictBench();
@@ -73,8 +73,12 @@ final class BranchSimulation {
         healthy = true;
         for (int day : days.keySet()) {
             repair(day);
-            for (int i = 0; i < steps.size() && !days.get(day).jobs(State::hasFailed).isEmpty(); i++) {
-                assertThat(days.get(day).jobs(State::hasFailed)).as(this::history).isEqualTo(days.get(day).jobs(State.MISSING_KEY::equals));
+            for (int i = 0;
+                    i < steps.size() && !days.get(day).jobs(State::hasFailed).isEmpty();
+                    i++) {
+                assertThat(days.get(day).jobs(State::hasFailed))
+                        .as(this::history)
+                        .isEqualTo(days.get(day).jobs(State.MISSING_KEY::equals));
                 rerun(day);
             }
             assertThat(days.get(day).jobs(State::isDone)).as(this::history).hasSameSizeAs(steps.keySet());
@@ -98,10 +102,16 @@ final class BranchSimulation {
         int size = 4 + random.nextInt(4);
         for (char name = 'b'; steps.size() < size; name++) {
             List<String> earlier = List.copyOf(steps.keySet());
-            List<String> parents = random.ints(1 + random.nextInt(2), 0, earlier.size()).distinct().mapToObj(earlier::get).toList();
-            define(String.valueOf(name), parents.stream()
-                    .map(parent -> new Edge(parent, "success", any(CONDITIONS), parents.size() > 1 && random.nextInt(4) > 0))
-                    .toList());
+            List<String> parents = random.ints(1 + random.nextInt(2), 0, earlier.size())
+                    .distinct()
+                    .mapToObj(earlier::get)
+                    .toList();
+            define(
+                    String.valueOf(name),
+                    parents.stream()
+                            .map(parent -> new Edge(
+                                    parent, "success", any(CONDITIONS), parents.size() > 1 && random.nextInt(4) > 0))
+                            .toList());
         }
         List<String> regular = List.copyOf(steps.keySet());
         for (String on : List.of("failure", "exit:3", "always")) {
@@ -110,8 +120,10 @@ final class BranchSimulation {
     }
 
     private void define(String job, List<Edge> edges) {
-        Optional<Boolean> onlyDry = Optional.of(random.nextBoolean()).filter(any -> !edges.isEmpty() && random.nextInt(6) == 0);
-        Optional<Duration> timeout = Optional.of(Duration.ofSeconds(10 + random.nextInt(70))).filter(any -> random.nextInt(3) == 0);
+        Optional<Boolean> onlyDry =
+                Optional.of(random.nextBoolean()).filter(any -> !edges.isEmpty() && random.nextInt(6) == 0);
+        Optional<Duration> timeout =
+                Optional.of(Duration.ofSeconds(10 + random.nextInt(70))).filter(any -> random.nextInt(3) == 0);
         steps.put(job, new Step(edges, onlyDry, random.nextInt(4) == 0, timeout));
         save(job);
     }
@@ -123,7 +135,9 @@ final class BranchSimulation {
             fields.add(PipelineBench.daily(2) + ",'params':{'dry':{'type':'boolean','default':" + dry + "}}");
         } else {
             fields.add("'params':{'dry':{'type':'boolean','inherit':true}}");
-            fields.add(step.edges().stream().map(BranchSimulation::json).collect(Collectors.joining(",", "'needs':[", "]")));
+            fields.add(step.edges().stream()
+                    .map(BranchSimulation::json)
+                    .collect(Collectors.joining(",", "'needs':[", "]")));
         }
         step.onlyDry().ifPresent(value -> fields.add("'when':{'dry':" + value + "}"));
         step.timeout().ifPresent(limit -> fields.add("'chain_timeout':'" + limit.toSeconds() + "s'"));
@@ -138,18 +152,26 @@ final class BranchSimulation {
 
     private void edit() {
         String job = any(List.copyOf(steps.keySet()));
-        define(job, steps.get(job).edges().stream()
-                .map(edge -> edge.on().equals("success")
-                        ? new Edge(edge.parent(), edge.on(), any(CONDITIONS), edge.optional() || random.nextInt(4) == 0)
-                        : edge)
-                .toList());
+        define(
+                job,
+                steps.get(job).edges().stream()
+                        .map(edge -> edge.on().equals("success")
+                                ? new Edge(
+                                        edge.parent(),
+                                        edge.on(),
+                                        any(CONDITIONS),
+                                        edge.optional() || random.nextInt(4) == 0)
+                                : edge)
+                        .toList());
     }
 
     // ------------------------------------------------------------------ requests
 
     private void operate(int day) {
         BranchModel model = days.get(day);
-        Optional<ChainRun> chain = pipeline.chains.all().stream().filter(run -> run.id().equals(chainRuns.get(day))).findFirst();
+        Optional<ChainRun> chain = pipeline.chains.all().stream()
+                .filter(run -> run.id().equals(chainRuns.get(day)))
+                .findFirst();
         List<String> failed = model.jobs(State::hasFailed);
         switch (random.nextInt(9)) {
             case 0 -> rerun(day);
@@ -158,17 +180,19 @@ final class BranchSimulation {
                 follow(day, "backfill", List.of(ROOT), false);
             }
             case 2, 3 -> chain.filter(any -> !failed.isEmpty()).ifPresent(run -> resume(day, run, failed));
-            case 4 -> chain.ifPresent(run -> {
-                String from = any(model.jobs(state -> state.goesOn() || state.hasFailed()));
-                resume(day, run, List.of(from), from);
-            });
+            case 4 ->
+                chain.ifPresent(run -> {
+                    String from = any(model.jobs(state -> state.goesOn() || state.hasFailed()));
+                    resume(day, run, List.of(from), from);
+                });
             case 5 -> rerunAloneAndRepair(day);
             case 6 -> {
                 edit();
                 compare();
             }
             case 7 -> {
-                if (days.values().stream().allMatch(each -> each.jobs(State.MISSING_KEY::equals).isEmpty())) {
+                if (days.values().stream()
+                        .allMatch(each -> each.jobs(State.MISSING_KEY::equals).isEmpty())) {
                     log.add("chain runs expire");
                     new StoreEditor(bench).expireChainRuns();
                     compare();
@@ -192,7 +216,9 @@ final class BranchSimulation {
     private RepairPlan plan(int day) {
         VerdictReader reader = pipeline.reader.verdicts().reader();
         Map<Job, List<WorkUnit>> selected = new LinkedHashMap<>();
-        steps.keySet().stream().map(bench::job).forEach(job -> selected.put(job, reader.units(job, march(day, 0), march(day, 23), 9)));
+        steps.keySet().stream()
+                .map(bench::job)
+                .forEach(job -> selected.put(job, reader.units(job, march(day, 0), march(day, 23), 9)));
         return new RepairPlanner(reader, Caller.SYSTEM, Set.of(), job -> false).plan(selected);
     }
 
@@ -202,7 +228,10 @@ final class BranchSimulation {
 
     private void repair(int day, List<String> undone) {
         RepairPlan plan = plan(day);
-        log.add("plan " + plan.startedJobs() + " leaves " + plan.left().stream().map(left -> left.verdict().job() + ": " + left.why()).toList());
+        log.add("plan " + plan.startedJobs() + " leaves "
+                + plan.left().stream()
+                        .map(left -> left.verdict().job() + ": " + left.why())
+                        .toList());
         pipeline.commands(plan).forEach(Runnable::run);
         plan.resumes().forEach(resume -> chainRuns.put(day, resume.chain().run().id()));
         follow(day, "repair", plan.startedJobs().isEmpty() ? withoutMissingKeys(day, undone) : undone, false);
@@ -213,8 +242,11 @@ final class BranchSimulation {
         BranchModel model = days.get(day);
         List<String> left = new ArrayList<>();
         steps.forEach((job, step) -> {
-            boolean lacksKey = model.state(job) == State.MISSING_KEY && step.edges().stream()
-                    .anyMatch(edge -> !edge.modes().isEmpty() && model.state(edge.parent()).goesOn() && model.cells.get(edge.parent()).mode().isEmpty());
+            boolean lacksKey = model.state(job) == State.MISSING_KEY
+                    && step.edges().stream()
+                            .anyMatch(edge -> !edge.modes().isEmpty()
+                                    && model.state(edge.parent()).goesOn()
+                                    && model.cells.get(edge.parent()).mode().isEmpty());
             if (lacksKey || step.edges().stream().anyMatch(edge -> left.contains(edge.parent()))) {
                 left.add(job);
             }
@@ -235,11 +267,16 @@ final class BranchSimulation {
         pipeline.chains.report(bench.orders.remove(0), 0, Map.of("mode", mode.get()));
         bench.pass(Duration.ofSeconds(1));
         model.cells.put(ROOT, new BranchModel.Cell(State.SUCCESS, 0, mode, ""));
-        repair(day, steps.keySet().stream()
-                .filter(job -> model.cells.get(job).chosenBy().equals(ROOT)
-                        || ((model.state(job).goesOn() || model.isEnabledByEdit(job)) && steps.get(job).edges().stream()
-                                .anyMatch(edge -> edge.parent().equals(ROOT) && Set.of("success", "always").contains(edge.on()))))
-                .toList());
+        repair(
+                day,
+                steps.keySet().stream()
+                        .filter(job -> model.cells.get(job).chosenBy().equals(ROOT)
+                                || ((model.state(job).goesOn() || model.isEnabledByEdit(job))
+                                        && steps.get(job).edges().stream()
+                                                .anyMatch(edge -> edge.parent().equals(ROOT)
+                                                        && Set.of("success", "always")
+                                                                .contains(edge.on()))))
+                        .toList());
     }
 
     // ------------------------------------------------------------------ processes
@@ -259,7 +296,9 @@ final class BranchSimulation {
             bench.pass(Duration.ofSeconds(1 + random.nextInt(healthy ? 1 : 30)));
             for (RunOrder order : running) {
                 Instant deadline = model.deadlines.getOrDefault(order.job().value(), Instant.MAX);
-                assertThat(isStopped(order)).as(() -> history() + "\nstop of " + order.job()).isEqualTo(!bench.now.isBefore(deadline));
+                assertThat(isStopped(order))
+                        .as(() -> history() + "\nstop of " + order.job())
+                        .isEqualTo(!bench.now.isBefore(deadline));
             }
             end(running.remove(random.nextInt(running.size())), model);
             takeOrders(day);
@@ -270,25 +309,31 @@ final class BranchSimulation {
     }
 
     private boolean isStopped(RunOrder order) {
-        return bench.all(Effect.Cancel.class).stream().anyMatch(cancel -> cancel.keys().contains(order.key()));
+        return bench.all(Effect.Cancel.class).stream()
+                .anyMatch(cancel -> cancel.keys().contains(order.key()));
     }
 
     private void end(RunOrder order, BranchModel model) {
         boolean obeys = isStopped(order) && random.nextInt(3) > 0;
         int exitCode = obeys ? -1 : healthy ? 0 : any(List.of(0, 0, 0, 0, 0, 0, 1, 3));
-        Optional<String> mode = Optional.of(any(List.of("all", "new", "none"))).filter(any -> !obeys && (healthy || random.nextInt(8) > 0));
+        Optional<String> mode = Optional.of(any(List.of("all", "new", "none")))
+                .filter(any -> !obeys && (healthy || random.nextInt(8) > 0));
         log.add("  " + order.job() + " exits " + exitCode + " with " + mode + " at " + bench.now);
         if (obeys) {
             bench.finish(order, ExecutionState.CANCELLED);
         } else {
-            pipeline.chains.report(order, exitCode, mode.map(value -> Map.of("mode", value)).orElse(Map.of()));
+            pipeline.chains.report(
+                    order, exitCode, mode.map(value -> Map.of("mode", value)).orElse(Map.of()));
         }
         model.ended(order.job().value(), exitCode, mode, bench.now);
     }
 
     private void takeOrders(int day) {
         BranchModel model = days.get(day);
-        assertThat(bench.orders.stream().map(order -> order.job().value()).sorted().toList())
+        assertThat(bench.orders.stream()
+                        .map(order -> order.job().value())
+                        .sorted()
+                        .toList())
                 .as(() -> history() + "\nstarts with " + model.cells)
                 .isEqualTo(model.takeStarts());
         for (RunOrder order : bench.orders) {
@@ -296,11 +341,16 @@ final class BranchSimulation {
             assertThat(variables)
                     .as(this::history)
                     .containsEntry("DKRON_SCHEDULED_AT", march(day, 2).toString())
-                    .containsEntry("DKRON_PREVIOUS_SCHEDULED_AT", march(day - 1, 2).toString());
+                    .containsEntry(
+                            "DKRON_PREVIOUS_SCHEDULED_AT", march(day - 1, 2).toString());
             model.parentStates(order.job().value()).forEach((parent, state) -> {
                 String name = parent.toUpperCase(Locale.ROOT);
-                assertThat(variables.get("DKRON_PARENT_" + name)).as(() -> history() + "\n" + name + " for " + order.job()).isEqualTo(state);
-                assertThat(variables.get("DKRON_FROM_" + name + "_MODE")).as(this::history).isEqualTo(model.cells.get(parent).mode().orElse(null));
+                assertThat(variables.get("DKRON_PARENT_" + name))
+                        .as(() -> history() + "\n" + name + " for " + order.job())
+                        .isEqualTo(state);
+                assertThat(variables.get("DKRON_FROM_" + name + "_MODE"))
+                        .as(this::history)
+                        .isEqualTo(model.cells.get(parent).mode().orElse(null));
             });
             chainRuns.put(day, variables.get("DKRON_CHAIN_RUN"));
         }
@@ -314,8 +364,12 @@ final class BranchSimulation {
         VerdictReader reader = pipeline.reader.verdicts().reader();
         days.forEach((day, model) -> steps.keySet().forEach(job -> {
             Verdict verdict = reader.of(bench.job(job), march(day, 12));
-            String read = verdict.reason().equals("tolerated") ? "tolerated" : verdict.state().text();
-            assertThat(read).as(() -> history() + "\n" + job + " on day " + day + " with " + model.cells).isIn(allowed(model, job));
+            String read = verdict.reason().equals("tolerated")
+                    ? "tolerated"
+                    : verdict.state().text();
+            assertThat(read)
+                    .as(() -> history() + "\n" + job + " on day " + day + " with " + model.cells)
+                    .isIn(allowed(model, job));
         }));
     }
 
@@ -328,8 +382,12 @@ final class BranchSimulation {
                     ? Set.of("not_reached", "not_needed", "stale", "success", "tolerated", "failed")
                     : isHandler ? Set.of("not_needed", "not_reached") : Set.of("not_reached");
         }
-        if (job.equals("on-always") && state.goesOn() && steps.get(job).edges().stream().map(Edge::parent)
-                .allMatch(parent -> model.state(parent) == State.NOT_REACHED && model.everRan.contains(parent))) {
+        if (job.equals("on-always")
+                && state.goesOn()
+                && steps.get(job).edges().stream()
+                        .map(Edge::parent)
+                        .allMatch(
+                                parent -> model.state(parent) == State.NOT_REACHED && model.everRan.contains(parent))) {
             return Set.of(state.text(), "stale"); // as its parent is
         }
         return state == State.NOT_NEEDED && isHandler && model.everRan.contains(job)

@@ -8,22 +8,15 @@ import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.cluster.MemberStatus;
-import io.dkron.core.execution.Execution;
-import io.dkron.core.execution.ExecutionState;
-import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunOrder;
-import io.dkron.core.execution.Termination;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.JobFeatures;
-import io.dkron.core.job.JobName;
 import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.Verdict;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** {@link BranchSimulation} covers the combinations. These are the cases that it leaves out, and what people are told. */
@@ -83,7 +76,9 @@ class BranchTest {
         RepairPlan plan = pipeline.plan(2, 2, Caller.SYSTEM);
         assertThat(plan.starts()).isEmpty();
         assertThat(plan.left().get(0).why())
-                .contains("lacks the key mode", "dkron chain resume " + chains.newest().id() + " --from extract");
+                .contains(
+                        "lacks the key mode",
+                        "dkron chain resume " + chains.newest().id() + " --from extract");
 
         pipeline.resume(chains.newest(), "extract");
         chains.succeed("extract", Map.of("mode", "new"));
@@ -112,7 +107,9 @@ class BranchTest {
         RepairPlan plan = pipeline.plan(2, 2, Caller.SYSTEM);
 
         assertThat(plan.follows()).hasSize(4);
-        assertThat(plan.conditional()).extracting(verdict -> verdict.job().value()).containsExactlyInAnyOrder("left", "right", "join");
+        assertThat(plan.conditional())
+                .extracting(verdict -> verdict.job().value())
+                .containsExactlyInAnyOrder("left", "right", "join");
     }
 
     @Test
@@ -121,7 +118,8 @@ class BranchTest {
         runs.save("publish", "'needs':[{'job':'extract','on':'always','when':{'mode':'all'}}]");
         RunOrder lost = chains.take("extract");
         runs.loseFar();
-        assertThat(chains.states()).isEqualTo("extract=failed join=not_reached left=not_reached publish=not_reached right=not_reached");
+        assertThat(chains.states())
+                .isEqualTo("extract=failed join=not_reached left=not_reached publish=not_reached right=not_reached");
 
         runs.far(MemberStatus.ALIVE);
         chains.report(lost, 0, Map.of("mode", "all"));
@@ -174,7 +172,9 @@ class BranchTest {
     @Test
     void aValueThatBreaksTheParametersRulesFailsInsteadOfChoosingABranch() {
         runs.save("extract", "'params':{'dry':{'default':'no'}}");
-        runs.save("left", "'parent_job':'extract','params':{'dry':{'type':'boolean','inherit':true}},'when':{'dry':false}");
+        runs.save(
+                "left",
+                "'parent_job':'extract','params':{'dry':{'type':'boolean','inherit':true}},'when':{'dry':false}");
 
         chains.runToSuccess("extract", Map.of());
         bench.passInSeconds(1);
@@ -199,8 +199,11 @@ class BranchTest {
         }
 
         assertThat(bench.orders).isEmpty();
-        assertThat(List.of("join", "right")).allMatch(job -> pipeline.days.missed(job).isEmpty());
-        assertThat(List.of("join", "right", "publish")).map(this::verdict).containsExactly("not_needed when", "not_needed when", "success");
+        assertThat(List.of("join", "right"))
+                .allMatch(job -> pipeline.days.missed(job).isEmpty());
+        assertThat(List.of("join", "right", "publish"))
+                .map(this::verdict)
+                .containsExactly("not_needed when", "not_needed when", "success");
         assertThat(pipeline.plan(2, 5, Caller.SYSTEM).starts()).isEmpty();
     }
 
@@ -208,7 +211,8 @@ class BranchTest {
     void p26EachNewKeyNeedsTheFeature() {
         branches();
 
-        assertThat(List.of("left", "join")).allMatch(job -> JobFeatures.of(bench.job(job).definition()).contains(Feature.CONDITIONS));
+        assertThat(List.of("left", "join"))
+                .allMatch(job -> JobFeatures.of(bench.job(job).definition()).contains(Feature.CONDITIONS));
         assertThat(JobFeatures.of(bench.job("extract").definition())).doesNotContain(Feature.CONDITIONS);
         assertThat(chains.featuresInUse()).contains(Feature.CONDITIONS);
     }

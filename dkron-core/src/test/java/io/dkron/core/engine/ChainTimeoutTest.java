@@ -1,30 +1,20 @@
 package io.dkron.core.engine;
 
-import io.dkron.core.job.JobFields;
 import static io.dkron.core.engine.PipelineBench.daily;
 import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dkron.core.access.Caller;
-import io.dkron.core.chain.ChainRun;
-import io.dkron.core.chain.StepReason;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
-import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.Termination;
-import io.dkron.core.feature.Feature;
-import io.dkron.core.job.Alert;
-import io.dkron.core.job.JobFeatures;
-import io.dkron.core.job.JobName;
-import io.dkron.core.verdict.RepairPlan;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.verdict.Verdict;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ChainTimeoutTest {
@@ -66,7 +56,8 @@ class ChainTimeoutTest {
 
         Execution stopped = bench.executions("left").get(0);
         assertThat(stopped.termination().reason()).contains(Termination.Reason.TIMEOUT);
-        assertThat(new String(stopped.output().bytes(), StandardCharsets.UTF_8)).isEqualTo("stopped: its chain_timeout has passed\nhello\n");
+        assertThat(new String(stopped.output().bytes(), StandardCharsets.UTF_8))
+                .isEqualTo("stopped: its chain_timeout has passed\nhello\n");
         assertThat(runs.states("left")).containsExactly(ExecutionState.FAILED);
         assertThat(chains.step("left").reason().code()).isEqualTo("chain-timeout");
         assertThat(runs.queue.running()).containsExactly("publish");
@@ -141,7 +132,11 @@ class ChainTimeoutTest {
     void aMethodThatNoWorkerHasClaimedFailsAsATimeoutThatIsNotTolerated() {
         runs.worker.register("1", "{'name':'load'}");
         runs.worker.poll(1);
-        bench.save(bench.job("shop-load").definition().with().set(JobFields.CHAIN_TIMEOUT, "5s").set(JobFields.ALLOW_FAILURE, true));
+        bench.save(bench.job("shop-load")
+                .definition()
+                .with()
+                .set(JobFields.CHAIN_TIMEOUT, "5s")
+                .set(JobFields.ALLOW_FAILURE, true));
         runs.save("publish", "'parent_job':'shop-load'");
         bench.run("shop-load");
 

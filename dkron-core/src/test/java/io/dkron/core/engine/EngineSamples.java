@@ -83,8 +83,9 @@ public final class EngineSamples {
                 new TreeMap<>(Map.of("limit", "5")),
                 Optional.of("b1"),
                 false,
-                Optional.of(WorkUnit.of(now, ZoneId.of("Asia/Tokyo"), true)), Optional.of(now.minusSeconds(60)));
- Job job = new Job(Bench.manual("b").parent(new JobName("a")).build(), JobState.created("u2", now));
+                Optional.of(WorkUnit.of(now, ZoneId.of("Asia/Tokyo"), true)),
+                Optional.of(now.minusSeconds(60)));
+        Job job = new Job(Bench.manual("b").parent(new JobName("a")).build(), JobState.created("u2", now));
         ParentEnd end = new ParentEnd(StepState.FAILED, List.of(3), new TreeMap<>(Map.of("ROWS", "\"7\"\n")), false);
         List<ChainStep> steps = List.of(ChainStep.of(job, StepState.QUEUED, StepReason.NONE)
                 .withJoined(Map.of(new JobName("c"), end.withoutResult()))
@@ -171,7 +172,8 @@ public final class EngineSamples {
                                 failedChainRun(NOW).steps(),
                                 Set.of(new JobName("load")),
                                 Map.of(new JobName("load"), 7L),
-                                Optional.of(new OutcomePosition(3, 2_000)), true),
+                                Optional.of(new OutcomePosition(3, 2_000)),
+                                true),
                         new JobName("load"),
                         "loaded by hand"),
                 new Event.CancelChainRun(NOW, REQUEST, failedChainRun(NOW).run().id()),

@@ -4,29 +4,11 @@ import static io.dkron.core.engine.PipelineBench.daily;
 import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dkron.core.access.Caller;
-import io.dkron.core.chain.ChainRun;
-import io.dkron.core.chain.StepReason;
-import io.dkron.core.cluster.MemberStatus;
-import io.dkron.core.execution.Execution;
-import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunInput;
-import io.dkron.core.execution.RunOrder;
-import io.dkron.core.execution.Termination;
-import io.dkron.core.feature.Feature;
-import io.dkron.core.job.Alert;
-import io.dkron.core.job.JobFeatures;
 import io.dkron.core.job.JobName;
-import io.dkron.core.execution.RunVariables;
-import io.dkron.core.verdict.RepairPlan;
-import io.dkron.core.verdict.Verdict;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -45,7 +27,8 @@ class RunContextTest {
             0 0 0 29 2 *      | UTC           | 2024-02-29T00:00:00Z | 2020-02-29T00:00:00Z
             @manually         | UTC           | 2026-02-20T02:00:00Z |
             """)
-    void aRunLearnsTheScheduledInstantBeforeItsOwn(String schedule, String zone, java.time.Instant at, String previous) {
+    void aRunLearnsTheScheduledInstantBeforeItsOwn(
+            String schedule, String zone, java.time.Instant at, String previous) {
         runs.save("job", "'schedule':'" + schedule + "','timezone':'" + zone + "'");
 
         chains.run("job", RunInput.NONE.withAt(at));
@@ -77,6 +60,22 @@ class RunContextTest {
     }
 
     @Test
+    void aWorkerGetsTheSame() {
+        runs.save("a", daily(2));
+        runs.worker.register("1", "{'name':'load'}");
+        bench.save(bench.job("shop-load").definition().with().parent(new JobName("a")));
+        chains.run("a", RunInput.NONE.withAt(march(1, 2)));
+        chains.succeed("a");
+
+        String offer = runs.worker.offers(runs.worker.poll(1)).get(0);
+
+        assertThat(runs.worker.claim("token", offer).get(0))
+                .containsEntry("chain_run", chains.newest().id())
+                .containsEntry("previous_scheduled_at", "2026-02-28T02:00:00Z")
+                .containsEntry("parent_states", Map.of("a", "success"));
+    }
+
+    @Test
     void aRequestGetsNoMoreHeadersForParentsThanServersAccept() {
         String name = "p".repeat(1_000);
         runs.save(name);
@@ -87,7 +86,8 @@ class RunContextTest {
         chains.runToSuccess(name, Map.of());
         chains.succeed("short");
 
-        assertThat(chains.order("call").variables().headers().keySet()).noneMatch(header -> header.startsWith("Dkron-Parent-"));
+        assertThat(chains.order("call").variables().headers().keySet())
+                .noneMatch(header -> header.startsWith("Dkron-Parent-"));
         assertThat(chains.order("next").variables().headers()).containsEntry("Dkron-Parent-Short", "success");
     }
 }

@@ -184,7 +184,12 @@ class RunTransferTest extends MachineBench {
     }
 
     private void edit(String executor, Map<String, String> config) {
-        JobDefinition job = bench.job("job").definition().with().executor(executor).executorConfig(config).build();
+        JobDefinition job = bench.job("job")
+                .definition()
+                .with()
+                .executor(executor)
+                .executorConfig(config)
+                .build();
         runs.queue.ask(request -> new Event.Save(bench.now, request, job, List.of(), Condition.NONE, false, false));
     }
 
@@ -201,7 +206,8 @@ class RunTransferTest extends MachineBench {
 
         assertThat(bench.orders).isEmpty();
         assertThat(executions()).containsExactly("pod1 lost");
-        assertThat(bench.executions("job").get(0).details().kubernetesJob().orElseThrow()).startsWith("batch/");
+        assertThat(bench.executions("job").get(0).details().kubernetesJob().orElseThrow())
+                .startsWith("batch/");
 
         furtherTags.put(KubernetesPolicy.NAMESPACES_TAG, "batch");
         join("pod3");

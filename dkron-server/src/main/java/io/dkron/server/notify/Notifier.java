@@ -1,6 +1,5 @@
 package io.dkron.server.notify;
 
-import io.dkron.core.execution.ToleranceRule;
 import io.dkron.agent.executor.http.EnvironmentProxies;
 import io.dkron.agent.pem.OutboundTls;
 import io.dkron.agent.process.DaemonThreads;
@@ -15,6 +14,7 @@ import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Notification.Channel;
 import io.dkron.core.execution.Notification.Moment;
+import io.dkron.core.execution.ToleranceRule;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.notification.BacklogSummary;
@@ -250,8 +250,10 @@ public final class Notifier {
         String chain = run.map(found -> found.input().chain()).orElse("");
         if (!chain.isEmpty() && (subject.state() == ExecutionState.FAILED || subject.state() == ExecutionState.LOST)) {
             BlockedJobFinder blocked = new BlockedJobFinder(parts.jobs(), parts.dependents());
-            Optional<JobDefinition> blocking = job.filter(failed -> !ToleranceRule.tolerates(failed, run.stream().toList()));
-            summary = summary.withChainRun(chain, blocking.map(blocked::describe).orElse(""));
+            Optional<JobDefinition> blocking = job.filter(
+                    failed -> !ToleranceRule.tolerates(failed, run.stream().toList()));
+            summary =
+                    summary.withChainRun(chain, blocking.map(blocked::describe).orElse(""));
         }
         return new Message(notice, summary, parts.node(), output, span, 0);
     }

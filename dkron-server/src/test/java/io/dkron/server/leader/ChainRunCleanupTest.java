@@ -153,8 +153,8 @@ class ChainRunCleanupTest {
     }
 
     private static ChainRun run(long group, State state, Instant end, Optional<String> backfill) {
-        ChainRun.Origin origin =
-                new ChainRun.Origin(Trigger.MANUAL, "", NOW, new TreeMap<>(), backfill, false, Optional.empty(), Optional.empty());
+        ChainRun.Origin origin = new ChainRun.Origin(
+                Trigger.MANUAL, "", NOW, new TreeMap<>(), backfill, false, Optional.empty(), Optional.empty());
         return new ChainRun(
                 ChainRunIds.of("new", group),
                 new JobName("a"),

@@ -57,6 +57,7 @@ class JobExamplesIT {
                         "brokers.md",
                         "parameters.md",
                         "pipelines.md",
+                        "branches.md",
                         "placement.md",
                         "platforms.md",
                         "queues.md",

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
-import com.microsoft.playwright.Route;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Node;
 import java.io.IOException;
@@ -89,7 +88,15 @@ class ChainRunsPageIT {
     void branchesShowTheirConditionsAndAToleratedFailureIsNoSuccess() {
         jobs.manual("fork-find", "echo mode=new >> $DKRON_RESULT");
         save("fork-all", "true", "[{'job':'fork-find','when':{'mode':'<b>all</b>'}}]");
-        save("fork-new", "false", "[{'job':'fork-find','when':{'mode':['new','mixed']}}]");
+        ObjectNode failing = Api.shell("fork-new", "@manually", "false").put("allow_failure", true);
+        failing.putArray("needs")
+                .addObject()
+                .put("job", "fork-find")
+                .putObject("when")
+                .putArray("mode")
+                .add("new")
+                .add("mixed");
+        jobs.save(failing);
         save("fork-join", "true", "[{'job':'fork-all','optional':true},{'job':'fork-new','optional':true}]");
         visitor.open("/ui/pipelines?job=fork-find");
         assertThat(visitor.at(".flow-arrow[data-to=fork-all] text")).hasText("mode=<b>all</b>");
@@ -97,32 +104,15 @@ class ChainRunsPageIT {
                 .hasText(new String[] {"optional", "optional"});
         visitor.photograph("pipeline-branches");
 
-        answerWith("**/v1/chain-runs**", "fork-new", "{'state':'failed','tolerated':true}");
-        answerWith(
-                "**/v1/jobs/*/grid?*",
-                "fork-new",
-                "{'instants':[{'at':'2026-03-01T02:00:00Z','day':'2026-03-01',"
-                        + "'state':'success','reason':'tolerated'}]}");
         jobs.run("fork-find");
         visitor.open("/ui/pipelines?job=fork-find&step=fork-new");
         assertThat(visitor.at(".flow-node[data-job=fork-new]")).containsText("tolerated");
         assertThat(visitor.at(".step-facts")).containsText("its followers go on");
         assertThat(visitor.at(".chain-grid .is-partial[data-state=tolerated]")).hasCount(1);
         visitor.photographAll("pipeline-tolerated");
-        visitor.page.unrouteAll();
-    }
-
-    /** Changes what the server's responses say about one job. */
-    private void answerWith(String url, String job, String fields) {
-        visitor.page.route(url, route -> {
-            JsonNode body = Api.parse("{\"body\":" + route.fetch().text() + "}").get("body");
-            body.findParents("name").stream()
-                    .filter(entry -> entry.get("name").asText().equals(job))
-                    .forEach(entry -> ((ObjectNode) entry).setAll(Api.parse(fields.replace('\'', '"'))));
-            route.fulfill(new Route.FulfillOptions()
-                    .setContentType("application/json")
-                    .setBody(body.toString()));
-        });
+        assertThat(visitor.at(".flow-arrow[data-to=fork-all] text")).hasText("mode=<b>all</b>");
+        visitor.open("/ui/pipelines?job=fork-find&step=fork-all");
+        assertThat(visitor.at(".step-facts")).containsText("the result of fork-find has mode=\"new\"");
     }
 
     @Test

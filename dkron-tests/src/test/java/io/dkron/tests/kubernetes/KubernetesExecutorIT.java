@@ -197,7 +197,7 @@ class KubernetesExecutorIT {
         dkron.awaitSuccess("delayed", "only copy\n");
         JsonNode run = dkron.awaitEnd("unreachable");
         kubernetes.exit(pods.get("init-late"), 0);
- dkron.awaitSuccess("init-late", "fetched\nworked\n");
+        dkron.awaitSuccess("init-late", "fetched\nworked\n");
         JsonNode withoutInit = dkron.awaitEnd("init-refused");
 
         dkron.awaitOutput("stalled", "live\n");

@@ -1,7 +1,7 @@
 package io.dkron.core.engine.admission;
 
-import io.dkron.core.chain.ChainRun;
 import io.dkron.core.access.Caller;
+import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
@@ -112,8 +112,9 @@ public final class RunAdmission {
     }
 
     private AdmissionResult submit(JobEntry entry, PendingRun asked, Lane lane, Instant now) {
-        PendingRun run =
-                jobs.quarantine().contains(entry.name()) ? asked : withPrevious(entry, named(entry, asked.withDefaults(entry.definition())));
+        PendingRun run = jobs.quarantine().contains(entry.name())
+                ? asked
+                : withPrevious(entry, named(entry, asked.withDefaults(entry.definition())));
         index.refresh();
         if (queue.of(entry.name()).isPresent() && queue.find(run.id()).isPresent()) {
             return new AdmissionResult.Queued(run.id());
@@ -163,7 +164,9 @@ public final class RunAdmission {
         }
         Optional<JobName> root = jobs.chains().findOpen(input.chain()).map(ChainRun::root);
         Optional<Instant> previous = jobs.graph().previous(root.orElse(entry.name()), run.worksFor());
-        return previous.isEmpty() ? run : run.withInput(input.withContext(input.context().withPrevious(previous)));
+        return previous.isEmpty()
+                ? run
+                : run.withInput(input.withContext(input.context().withPrevious(previous)));
     }
 
     /** Which limit a run has met that was just skipped for a full queue, and who uses it up. */

@@ -1,6 +1,5 @@
 package io.dkron.core.engine.chain;
 
-import java.time.Instant;
 import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
@@ -19,6 +18,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Need;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -143,7 +143,8 @@ public final class ChainResumer {
         ChainStep marked = failed.marked(note).withUnit(unit);
         outcomes.marked(entry, chain.run(), marked, new UsedRunFinder(jobs).current(entry, unit));
         chains.record(chain, marked);
-        chains.reopen(chain, read.run().resumed(Optional.empty(), Optional.of(now)).afterReset());
+        chains.reopen(
+                chain, read.run().resumed(Optional.empty(), Optional.of(now)).afterReset());
     }
 
     /** Stores the updated steps first. After a crash the chain run has still ended, and the request can be repeated. */

@@ -238,7 +238,9 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
                 first.worksFor(),
                 input.params(),
                 input.backfill(),
-                input.rerun(), input.unit(), input.context().previous());
+                input.rerun(),
+                input.unit(),
+                input.context().previous());
         OpenChainRun chain = chains.open(ChainRun.opened(id, root.name(), origin, startedAt));
         chains.put(
                 chain,
@@ -292,7 +294,8 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
     private void endStep(OpenChainRun chain, RunOutcome.Started outcome, Instant now) {
         if (outcome instanceof RunOutcome.Lost lost && feature.isOn()) {
             feature.use();
-            if (lost.holdsFollowers()) { return;
+            if (lost.holdsFollowers()) {
+                return;
             }
         }
         JobEntry entry = outcome.entry();

@@ -1,6 +1,5 @@
 package io.dkron.core.engine.chain;
 
-import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.chain.BranchRule;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.JoinRule;
@@ -10,6 +9,7 @@ import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.admission.AdmissionResult;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.PendingRun;
@@ -87,8 +87,11 @@ record FollowerStarter(
                                 .judge(entry.definition().get(JobFields.JOIN), Map.of())
                                 .state()
                         == StepState.READY)
-                .filter(entry -> new BranchRule(entry.definition(), ParentLocator.ended(chain, entry.definition().needs()))
-                        .whyNot(inputs.inputOf(chain, entry).params()).isEmpty())
+                .filter(entry -> new BranchRule(
+                                entry.definition(),
+                                ParentLocator.ended(chain, entry.definition().needs()))
+                        .whyNot(inputs.inputOf(chain, entry).params())
+                        .isEmpty())
                 .toList();
         for (JobEntry entry : added) {
             chains.put(chain, ChainStep.of(entry.job(), StepState.SKIPPED, StepReason.of(StepReason.ADDED)));
@@ -143,15 +146,19 @@ record FollowerStarter(
         Optional<StepReason> refusal = whyNot(chain, entry, ends, plain, now);
         if (refusal.filter(why -> why.code().equals(StepReason.WHEN)).isPresent()) {
             Map<JobName, ParentEnd> numbered = withGroups(chain, ends, step);
-            long group = refusal.get().parents().stream().mapToLong(parent -> numbered.get(parent).group()).findFirst().orElse(0);
+            long group = refusal.get().parents().stream()
+                    .mapToLong(parent -> numbered.get(parent).group())
+                    .findFirst()
+                    .orElse(0);
             leaveOut(chain, entry, step.notNeeded(refusal.get(), group), now);
             return true;
         } else if (refusal.isPresent() && entry.definition().isActiveAt(now)) {
             chains.record(chain, step.become(StepState.FAILED, refusal.get()));
-            admission.drop(entry, run.withInput(plain), DropReason.named(refusal.get().code()), now); // so that it is notified
+            admission.drop(
+                    entry, run.withInput(plain), DropReason.named(refusal.get().code()), now); // so that it is notified
             return false;
         }
-                WorkUnit unit = chains.unitOf(chain, entry);
+        WorkUnit unit = chains.unitOf(chain, entry);
         RunInput input = plain.withUnit(unit)
                 .withUsed(
                         new UsedRunFinder(parents.jobs()).of(entry, step.needs(), unit, withGroups(chain, ends, step)));
@@ -161,14 +168,18 @@ record FollowerStarter(
             admission.drop(entry, run.withInput(input), DropReason.RESULTS_TOO_LARGE, now);
             return false;
         }
-        return !(admission.submit(entry, run.withInput(InputResolver.withParents(input, entry, ends)), now) instanceof AdmissionResult.Skipped);
+        return !(admission.submit(entry, run.withInput(InputResolver.withParents(input, entry, ends)), now)
+                instanceof AdmissionResult.Skipped);
     }
 
     /** The job that began the chain run was started by hand if it has parents, so it has no conditions. */
-    private static Optional<StepReason> whyNot(OpenChainRun chain, JobEntry entry, Map<JobName, ParentEnd> ends, RunInput input, Instant now) {
+    private static Optional<StepReason> whyNot(
+            OpenChainRun chain, JobEntry entry, Map<JobName, ParentEnd> ends, RunInput input, Instant now) {
         Optional<StepReason> branch = entry.name().equals(chain.run().root())
                 ? Optional.empty()
                 : new BranchRule(entry.definition(), ends).whyNot(input.params());
-        return branch.isEmpty() && input.context().hasExpired(now) ? Optional.of(StepReason.of(StepReason.CHAIN_TIMEOUT)) : branch;
+        return branch.isEmpty() && input.context().hasExpired(now)
+                ? Optional.of(StepReason.of(StepReason.CHAIN_TIMEOUT))
+                : branch;
     }
 }

@@ -1,13 +1,13 @@
 package io.dkron.core.engine.chain;
 
-import io.dkron.core.engine.run.ChainTimeoutEnforcer;
-import io.dkron.core.execution.ChainContext;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ParentEnd;
+import io.dkron.core.engine.run.ChainTimeoutEnforcer;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.SizeLimits;
+import io.dkron.core.execution.ChainContext;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
@@ -32,8 +32,11 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
         ChainRun run = chain.run();
         RunInput input = RunInput.NONE
                 .withAt(run.at())
-                .withChain(run.id()).withContext(ChainContext.NONE.withPrevious(run.origin().previous())
-                        .withDeadline(run.timedFrom().flatMap(began -> ChainTimeoutEnforcer.deadline(entry.definition(), began))))
+                .withChain(run.id())
+                .withContext(ChainContext.NONE
+                        .withPrevious(run.origin().previous())
+                        .withDeadline(run.timedFrom()
+                                .flatMap(began -> ChainTimeoutEnforcer.deadline(entry.definition(), began))))
                 .withParams(
                         entry.name().equals(run.root())
                                 ? run.origin().params()
@@ -124,7 +127,8 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
     static RunInput withParents(RunInput input, JobEntry entry, Map<JobName, ParentEnd> ends) {
         SortedMap<String, String> states = new TreeMap<>();
         for (JobName parent : entry.definition().parents()) {
-            states.put(parent.value(), ends.containsKey(parent) ? ends.get(parent).text() : "pending");
+            states.put(
+                    parent.value(), ends.containsKey(parent) ? ends.get(parent).text() : "pending");
         }
         return input.withUpstream(results(ends)).withContext(input.context().withParents(states));
     }

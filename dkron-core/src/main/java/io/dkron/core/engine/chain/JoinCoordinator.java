@@ -163,7 +163,8 @@ final class JoinCoordinator {
             newer.entrySet()
                     .removeIf(end -> !isLast
                             || !updated.contains(end.getKey())
-                            || !(end.getValue().countsAsSuccess() || end.getValue().isNotNeeded()));
+                            || !(end.getValue().countsAsSuccess()
+                                    || end.getValue().isNotNeeded()));
             if (updated.contains(job.name())) {
                 newer.putAll(step.joined());
             }
@@ -184,7 +185,9 @@ final class JoinCoordinator {
                 .filter(verdict -> verdict.state() == StepState.READY)
                 .map(JoinRule.Verdict::ends)
                 .filter(ends -> ends.values().stream().noneMatch(end -> end.oversized() || end.contradicts(values)))
-                .filter(ends -> new BranchRule(job.definition(), ends).whyNot(input.params()).isEmpty())
+                .filter(ends -> new BranchRule(job.definition(), ends)
+                        .whyNot(input.params())
+                        .isEmpty())
                 .map(ends -> InputResolver.withParents(input, job, ends)
                         .withUsed(new UsedRunFinder(jobs).of(job, input.unit().orElseThrow(), ends)))
                 .orElse(input);

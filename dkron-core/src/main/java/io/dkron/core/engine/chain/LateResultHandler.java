@@ -47,8 +47,9 @@ record LateResultHandler(Jobs jobs, OpenChainRuns chains) {
                         chains.reopen(chain, chain.run().reopened());
                     }
                     ParentEnd end = GroupEnds.of(outcome);
-                    boolean news =
-                            end.countsAsSuccess() || !end.exitCodes().isEmpty() || !end.result().isEmpty();
+                    boolean news = end.countsAsSuccess()
+                            || !end.exitCodes().isEmpty()
+                            || !end.result().isEmpty();
                     chains.put(
                             chain, step.ended(end, StepReason.NONE, now).withFollowersDue(news || step.followersDue()));
                 });
@@ -72,8 +73,10 @@ record LateResultHandler(Jobs jobs, OpenChainRuns chains) {
 
     /** Whether the follower's condition needs an exit code or a result, which a lost run lacks. */
     private boolean needsReport(JobName follower, ChainStep parent) {
-        return jobs.find(follower).stream().flatMap(entry -> entry.definition().needs().stream())
+        return jobs.find(follower).stream()
+                .flatMap(entry -> entry.definition().needs().stream())
                 .anyMatch(need -> need.job().equals(parent.job())
-                        && (need.on() instanceof Need.ExitCode || !need.when().isEmpty()) && BranchRule.isJudged(need, parent.end()));
+                        && (need.on() instanceof Need.ExitCode || !need.when().isEmpty())
+                        && BranchRule.isJudged(need, parent.end()));
     }
 }

@@ -1,8 +1,7 @@
 package io.dkron.core.engine.chain;
 
-import io.dkron.core.job.Join;
-import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.ChainRunJson;
+import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.PeriodJoin;
 import io.dkron.core.engine.StoredKinds;
@@ -16,6 +15,7 @@ import io.dkron.core.engine.state.LeaderTask;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Join;
 import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.Timetable;
@@ -209,8 +209,10 @@ public final class PeriodRegistry implements LeaderTask {
                 && job.startsAt().filter(join.range().from()::isBefore).isEmpty()
                 && job.expiresAt().filter(join.range().until()::isAfter).isEmpty()
                 && job.needs().stream().allMatch(need -> need.on().isMetBySuccess())
-                && !JoinRule.elsewhere(job.needs(), join.ends()).judge(Join.ALL, Map.of()).isNotNeeded()
- && !jobs.graph().isIdle(job.name(), scheduledRange(join));
+                && !JoinRule.elsewhere(job.needs(), join.ends())
+                        .judge(Join.ALL, Map.of())
+                        .isNotNeeded()
+                && !jobs.graph().isIdle(job.name(), scheduledRange(join));
     }
 
     /** A round's range begins with its first end, which may be after its opener's instant. The next one stands in for that. */

@@ -1,10 +1,5 @@
 package io.dkron.core.engine.leader;
 
-import io.dkron.core.engine.run.KubernetesJobRecorder;
-import io.dkron.core.job.JobDefinition;
-import java.util.function.BiConsumer;
-import io.dkron.core.queue.DropReason;
-import io.dkron.core.engine.run.ChainTimeoutEnforcer;
 import io.dkron.core.access.Caller;
 import io.dkron.core.engine.EngineSettings;
 import io.dkron.core.engine.Event;
@@ -59,6 +54,8 @@ import io.dkron.core.engine.request.RunRequests;
 import io.dkron.core.engine.request.SecretHooks;
 import io.dkron.core.engine.request.SuspensionRequests;
 import io.dkron.core.engine.run.BlockedWorkRule;
+import io.dkron.core.engine.run.ChainTimeoutEnforcer;
+import io.dkron.core.engine.run.KubernetesJobRecorder;
 import io.dkron.core.engine.run.MissRecorder;
 import io.dkron.core.engine.run.OutcomeMaintenanceWriter;
 import io.dkron.core.engine.run.OutcomeRecorder;
@@ -86,12 +83,15 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.Timetable;
+import io.dkron.core.queue.DropReason;
 import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Stored;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -205,8 +205,9 @@ final class LeaderParts {
             queue.jobChanged(fault.owner().job());
         });
         admission = new RunAdmission(context, jobs, commits, runs, pending, queue, feature);
-        chainTimeouts = new ChainTimeoutEnforcer(jobs, commits, runs, (id, now) -> admission.dropQueued(id, DropReason.CHAIN_TIMEOUT, now));
- periods = new PeriodRegistry(
+        chainTimeouts = new ChainTimeoutEnforcer(
+                jobs, commits, runs, (id, now) -> admission.dropQueued(id, DropReason.CHAIN_TIMEOUT, now));
+        periods = new PeriodRegistry(
                 takeover.records(StoredKinds.PERIOD_JOINS).values(),
                 jobs,
                 commits,
@@ -376,7 +377,9 @@ final class LeaderParts {
                         new QueuedRequestRecorder(memory, commits),
                         hooks,
                         backfills,
-                        tasks.listener(), chainTimeouts, chains,
+                        tasks.listener(),
+                        chainTimeouts,
+                        chains,
                         misses,
                         removal));
     }
@@ -398,7 +401,7 @@ final class LeaderParts {
             }
         }
         queue.load(takeover.records(StoredKinds.QUEUED_RUNS).values(), context.electedAt());
- takeover.records(StoredKinds.QUEUED_RUNS).values().forEach(queued -> chainTimeouts.queued(queued.run()));
+        takeover.records(StoredKinds.QUEUED_RUNS).values().forEach(queued -> chainTimeouts.queued(queued.run()));
     }
 
     private void prune(JobEntry entry) {

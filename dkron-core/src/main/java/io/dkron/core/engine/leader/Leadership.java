@@ -69,7 +69,7 @@ final class Leadership {
                         beforeEvent.stream(),
                         Stream.of(
                                 parts.chainTimeouts,
- parts.runs.waves(), // may stop a wave, of which nothing more must start
+                                parts.runs.waves(), // may stop a wave, of which nothing more must start
                                 parts.runs.deferredStarts(),
                                 parts.timers,
                                 parts.duplicates, // these two before any run can start or leave the queue
@@ -105,7 +105,7 @@ final class Leadership {
                         parts.removal,
                         parts.outbox)
                 .run(clock);
- parts.chainTimeouts.recover();
+        parts.chainTimeouts.recover();
         parts.quarantines.recover(takeover.records(StoredKinds.QUARANTINE).values(), clock.now());
         parts.queue.recover(
                 takeover.records(StoredKinds.QUEUED_RUNS).values(),

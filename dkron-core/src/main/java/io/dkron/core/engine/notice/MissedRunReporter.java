@@ -1,6 +1,5 @@
 package io.dkron.core.engine.notice;
 
-import io.dkron.core.queue.DropReason;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -16,6 +15,7 @@ import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.job.Timetable.Span;
 import io.dkron.core.notification.Notice;
+import io.dkron.core.queue.DropReason;
 import io.dkron.core.time.Nanos;
 import java.time.Duration;
 import java.time.Instant;
@@ -205,8 +205,8 @@ public final class MissedRunReporter {
             case NO_TARGET -> "no member matches the job";
             case RESULTS_TOO_LARGE -> "the results of its parents are too large";
             case MISSING_KEY -> DropReason.MISSING_KEY.description();
- case CHAIN_TIMEOUT -> DropReason.CHAIN_TIMEOUT.description();
- case INCOMPLETE_PERIOD -> "its parents have not all succeeded for that period";
+            case CHAIN_TIMEOUT -> DropReason.CHAIN_TIMEOUT.description();
+            case INCOMPLETE_PERIOD -> "its parents have not all succeeded for that period";
             case CANCELLED -> "it was cancelled";
             case MISFIRE, FORBID -> "too late to start";
         };

@@ -100,7 +100,7 @@ public record RunWatch(Jobs jobs, Writes writes) {
     }
 
     /** The job's step in this chain run was marked as done, or is not needed. */
- public void doneWithoutRun(JobEntry entry, ChainRun chain, Instant now) {
+    public void doneWithoutRun(JobEntry entry, ChainRun chain, Instant now) {
         if (entry.definition().expect().any() && jobs.graph().hasDefaults(chain)) {
             change(
                     entry,

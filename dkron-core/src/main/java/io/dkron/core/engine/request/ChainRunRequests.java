@@ -98,7 +98,10 @@ public record ChainRunRequests(
     private Outcome mark(Event.MarkChainStep event, JobEntry entry, ChainStep step) {
         String caller = RunRequests.callerOf(event);
         resumer.mark(
-                event.records(), step, (caller.isEmpty() ? "" : "by " + caller + " ") + "(" + event.reason() + ")", event.now());
+                event.records(),
+                step,
+                (caller.isEmpty() ? "" : "by " + caller + " ") + "(" + event.reason() + ")",
+                event.now());
         new RunWatch(jobs, writes).doneWithoutRun(entry, event.records().run(), event.now());
         changes.note(
                 event,
@@ -140,7 +143,7 @@ public record ChainRunRequests(
         JobName first =
                 resumer.restarts(resume.records(), resume.from(), caller).get(0).name();
         resumer.resume(resume.records(), resume.from(), caller, event.now());
- changes.note(
+        changes.note(
                 event,
                 new Subject(Subject.RUN, first.value()),
                 "resumed",

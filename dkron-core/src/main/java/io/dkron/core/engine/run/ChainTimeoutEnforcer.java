@@ -9,12 +9,12 @@ import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.ChainContext;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
-import io.dkron.core.execution.PendingRun;
 import io.dkron.core.time.GoDuration;
 import java.time.Instant;
 import java.util.List;
@@ -56,7 +56,9 @@ public final class ChainTimeoutEnforcer implements RunListener, LeaderTask {
 
     /** Takes over the runs that an earlier leader has started. Its queued ones go through {@link #queued}. */
     public void recover() {
-        jobs.all().forEach(entry -> entry.groups().values().forEach(group -> watch(entry.name(), group.number(), group.input())));
+        jobs.all()
+                .forEach(entry ->
+                        entry.groups().values().forEach(group -> watch(entry.name(), group.number(), group.input())));
     }
 
     /** Call it before the run gets the chain run that it begins. A run that is part of one already has its deadline. */
@@ -89,17 +91,26 @@ public final class ChainTimeoutEnforcer implements RunListener, LeaderTask {
     }
 
     private void watch(JobName job, long group, RunInput input) {
-        input.context().deadline().ifPresent(at -> timers.at(at, now -> jobs.find(job)
-                .ifPresent(entry -> jobs.quarantine().guard(job, () -> stop(entry, group, now)))));
+        input.context()
+                .deadline()
+                .ifPresent(at -> timers.at(
+                        at,
+                        now -> jobs.find(job)
+                                .ifPresent(entry -> jobs.quarantine().guard(job, () -> stop(entry, group, now)))));
     }
 
     private void stop(JobEntry entry, long group, Instant now) {
         List<Execution> open = entry.unsettled().stream()
-                .filter(run -> run.group() == group && !run.cancelAsked() && !runs.reports().processing(run.key()))
+                .filter(run -> run.group() == group
+                        && !run.cancelAsked()
+                        && !runs.reports().processing(run.key()))
                 .toList();
         for (Execution run : open) {
             if (run.state() == ExecutionState.WAITING) {
-                Execution unstarted = ExecutionCanceller.asCancelled(run, CANCELLER).with().startedAt(now).build();
+                Execution unstarted = ExecutionCanceller.asCancelled(run, CANCELLER)
+                        .with()
+                        .startedAt(now)
+                        .build();
                 runs.results().end(unstarted, ExecutionState.CANCELLED, Reason.CANCELLED, "", false, now);
             } else {
                 new ExecutionCanceller(writes, runs.results(), runs.cancellations()).cancel(entry, run, CANCELLER, now);

@@ -1,6 +1,5 @@
 package io.dkron.core.engine.run;
 
-import io.dkron.core.execution.RunDetails;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Delivery;
@@ -16,6 +15,7 @@ import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.RetryCauses;
@@ -134,10 +134,11 @@ final class DeferredStarter implements LeaderTask {
             slots.dequeue(waiting);
             withoutNode(entry, waiting, since, now);
         } else if (slots.isTurnOf(waiting, node.get(), entry.definition())) {
-            Execution running =
-                    waiting.running(now).with().journal(node.get().journalId())
- .details(waiting.details().with(RunDetails.KUBERNETES_JOB, "")) // its order is made anew
- .build();
+            Execution running = waiting.running(now)
+                    .with()
+                    .journal(node.get().journalId())
+                    .details(waiting.details().with(RunDetails.KUBERNETES_JOB, "")) // its order is made anew
+                    .build();
             entry.update(running);
             writes.put(running);
             writes.guard(entry.name());

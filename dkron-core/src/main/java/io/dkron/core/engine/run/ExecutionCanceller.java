@@ -60,7 +60,10 @@ public record ExecutionCanceller(Writes writes, Results results, Cancellations c
         return execution
                 .with()
                 .cancelAsked(true)
-                .cancelledBy(execution.cancelAsked() && !ChainTimeoutEnforcer.hasStopped(execution) ? execution.cancelledBy() : caller)
+                .cancelledBy(
+                        execution.cancelAsked() && !ChainTimeoutEnforcer.hasStopped(execution)
+                                ? execution.cancelledBy()
+                                : caller)
                 .build();
     }
 

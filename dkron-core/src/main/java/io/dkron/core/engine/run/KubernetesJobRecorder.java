@@ -27,7 +27,8 @@ public record KubernetesJobRecorder(Jobs jobs, Members members, Timers timers, W
     public void beforeEdit(JobEntry entry, JobDefinition edited) {
         JobDefinition job = entry.definition();
         if (!job.executor().equals(KubernetesConfig.EXECUTOR)
-                || (edited.executor().equals(job.executor()) && edited.executorConfig().equals(job.executorConfig()))) {
+                || (edited.executor().equals(job.executor())
+                        && edited.executorConfig().equals(job.executorConfig()))) {
             return;
         }
         for (Execution run : entry.unsettled()) {
@@ -56,7 +57,9 @@ public record KubernetesJobRecorder(Jobs jobs, Members members, Timers timers, W
 
     private static Execution named(Execution run, String namespace) {
         String name = namespace + "/" + KubernetesJobNames.of(run.job(), run.key());
-        return run.with().details(run.details().with(RunDetails.KUBERNETES_JOB, name)).build();
+        return run.with()
+                .details(run.details().with(RunDetails.KUBERNETES_JOB, name))
+                .build();
     }
 
     /** A job that names no namespace runs in the default one of its node, which another node may lack. */

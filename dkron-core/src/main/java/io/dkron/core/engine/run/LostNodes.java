@@ -343,6 +343,7 @@ public final class LostNodes {
             jobs.quarantine().ended(execution);
             return;
         }
-        finisher.end(transfers.withJobName(execution), ExecutionState.FAILED, Reason.OUTCOME_UNKNOWN, reason, false, now);
+        finisher.end(
+                transfers.withJobName(execution), ExecutionState.FAILED, Reason.OUTCOME_UNKNOWN, reason, false, now);
     }
 }

@@ -182,7 +182,8 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
         if (outcome.run().isPresent() || !entry.definition().hasParents()) { // spares a follower a write of its job
             noteInJob(entry, outcome);
         }
-        if (outcome.end().countsAsSuccess()) { remember(new UnitKey(uid, outcome.unit().name()), outcome.version());
+        if (outcome.end().countsAsSuccess()) {
+            remember(new UnitKey(uid, outcome.unit().name()), outcome.version());
         }
     }
 

@@ -123,7 +123,8 @@ public final class Reports {
         if (jobs.quarantine().isFrozen(report.job())) {
             jobs.quarantine().ended(execution.get()); // not acknowledged, so the agent keeps the result
         } else {
-            WorkOwner.of(report.job()).run(() -> take(entry.get(), execution.get(), node, asTimeout(report, execution.get()), now));
+            WorkOwner.of(report.job())
+                    .run(() -> take(entry.get(), execution.get(), node, asTimeout(report, execution.get()), now));
         }
     }
 

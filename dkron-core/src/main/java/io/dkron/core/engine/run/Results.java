@@ -1,6 +1,5 @@
 package io.dkron.core.engine.run;
 
-import io.dkron.core.execution.RunDetails;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.dispatch.ExecutionFinisher;
@@ -13,6 +12,7 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
@@ -81,8 +81,17 @@ public final class Results implements ExecutionFinisher {
     public void end(
             Execution execution, ExecutionState end, Reason reason, String message, boolean mayRetry, Instant now) {
         if (end == ExecutionState.CANCELLED && ChainTimeoutEnforcer.hasStopped(execution)) {
-            Execution unstarted = execution.with().details(execution.details().with(RunDetails.BEGUN, "false")).build();
-            end(unstarted, ExecutionState.FAILED, Reason.TIMEOUT, "not started: its chain_timeout has passed", false, now);
+            Execution unstarted = execution
+                    .with()
+                    .details(execution.details().with(RunDetails.BEGUN, "false"))
+                    .build();
+            end(
+                    unstarted,
+                    ExecutionState.FAILED,
+                    Reason.TIMEOUT,
+                    "not started: its chain_timeout has passed",
+                    false,
+                    now);
             return;
         }
         jobs.quarantine().guard(execution.job(), () -> {
@@ -166,8 +175,8 @@ public final class Results implements ExecutionFinisher {
             count(entry, wasLost, ended, entry.affectsHealth(group));
         }
         LastAttempt last = LastAttempt.withoutSequel(ended);
- boolean inTime = !ended.input().context().hasExpired(now);
- if (ended.runClass().retriesAsNewRun()) {
+        boolean inTime = !ended.input().context().hasExpired(now);
+        if (ended.runClass().retriesAsNewRun()) {
             last = new LastAttempt(
                     ended,
                     sequel.mayRetry() ? retries.taskPause(entry, ended, now) : Optional.empty(),

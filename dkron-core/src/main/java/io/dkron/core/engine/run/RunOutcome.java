@@ -1,12 +1,12 @@
 package io.dkron.core.engine.run;
 
-import io.dkron.core.execution.ExecutionState;
-import io.dkron.core.execution.ToleranceRule;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunClass;
+import io.dkron.core.execution.ToleranceRule;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.queue.DropReason;
 import java.time.Duration;
@@ -30,13 +30,16 @@ public sealed interface RunOutcome {
         default boolean isCancelled() {
             return group().cancelled()
                     || group().executions().stream()
-                            .anyMatch(each ->
-                                    each.cancelAsked() && !each.cancelledBy().equals(ExecutionCanceller.REPLACER) && !ChainTimeoutEnforcer.hasStopped(each));
+                            .anyMatch(each -> each.cancelAsked()
+                                    && !each.cancelledBy().equals(ExecutionCanceller.REPLACER)
+                                    && !ChainTimeoutEnforcer.hasStopped(each));
         }
 
         /** Whether it failed, and the job's {@code allow_failure} covers that. */
         default boolean isTolerated() {
-            return this instanceof Failed && !isCancelled() && ToleranceRule.tolerates(entry().definition(), group().executions());
+            return this instanceof Failed
+                    && !isCancelled()
+                    && ToleranceRule.tolerates(entry().definition(), group().executions());
         }
     }
 
@@ -66,8 +69,9 @@ public sealed interface RunOutcome {
         /** Conditions count after the retries, and the handlers of a timeout only after the process has ended. */
         public boolean holdsFollowers() {
             return !group.cancelled()
-                    && group.executions().stream().anyMatch(each -> RetryHandler.awaitsRetry(entry, each)
-                            || (each.state() == ExecutionState.LOST && ChainTimeoutEnforcer.hasStopped(each)));
+                    && group.executions().stream()
+                            .anyMatch(each -> RetryHandler.awaitsRetry(entry, each)
+                                    || (each.state() == ExecutionState.LOST && ChainTimeoutEnforcer.hasStopped(each)));
         }
     }
 

@@ -15,8 +15,6 @@ import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.engine.state.Unreadable;
 import io.dkron.core.execution.Execution;
-import io.dkron.core.execution.KubernetesJobNames;
-import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.ExecutionId;
@@ -63,7 +61,7 @@ public final class RunTransferHandler {
     private final Placement placement;
     private final Delivery delivery;
     private final Results results;
- private final KubernetesJobRecorder jobNames;
+    private final KubernetesJobRecorder jobNames;
     private final SupersededRunTracker superseded;
     private final FeatureSwitch feature;
     private final Predicate<Execution> lacksOwner;
@@ -91,7 +89,7 @@ public final class RunTransferHandler {
         this.placement = placement;
         this.delivery = delivery;
         this.results = results;
- this.jobNames = new KubernetesJobRecorder(jobs, members, timers, writes);
+        this.jobNames = new KubernetesJobRecorder(jobs, members, timers, writes);
         this.superseded = superseded;
         this.feature = feature;
         this.lacksOwner = lacksOwner;
@@ -100,7 +98,9 @@ public final class RunTransferHandler {
     /** Whether the execution may be a Job in Kubernetes, and not the run of a plug-in with that name. */
     boolean isTransferable(Execution execution) {
         return execution.key().isTransferred()
-                || execution.isReleased() || execution.details().kubernetesJob().isPresent() || (!Unreadable.is(execution.key())
+                || execution.isReleased()
+                || execution.details().kubernetesJob().isPresent()
+                || (!Unreadable.is(execution.key())
                         && jobs.find(execution.job())
                                 .filter(entry -> entry.definition().executor().equals(KubernetesConfig.EXECUTOR))
                                 .isPresent()
@@ -155,7 +155,9 @@ public final class RunTransferHandler {
     /** The execution, also after it was given up. */
     private Optional<Execution> runOf(Search search) {
         return execution(search)
-                .or(() -> superseded.find(search.job(), search.id()).filter(run -> run.key().equals(search.key()) && jobs.owns(run)));
+                .or(() -> superseded
+                        .find(search.job(), search.id())
+                        .filter(run -> run.key().equals(search.key()) && jobs.owns(run)));
     }
 
     private JobDefinition definition(Search search) {

@@ -77,7 +77,8 @@ public final class SizeLimits {
         return input.params().isEmpty()
                         && input.upstream().isEmpty()
                         && input.task().isEmpty()
-                        && input.used().size() < 2 && input.context().parents().size() < 2
+                        && input.used().size() < 2
+                        && input.context().parents().size() < 2
                 ? 0
                 : RunInputJson.write(input).length;
     }

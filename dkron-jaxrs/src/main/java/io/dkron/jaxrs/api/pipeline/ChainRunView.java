@@ -1,6 +1,5 @@
 package io.dkron.jaxrs.api.pipeline;
 
-import java.util.Set;
 import io.dkron.core.chain.BlockerRule;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
@@ -22,6 +21,7 @@ import io.dkron.server.service.model.CatalogJob;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -193,7 +193,9 @@ final class ChainRunView {
     }
 
     private boolean lacksHiddenSuccess(ChainStep step) {
-        return step.state() == StepState.NOT_REACHED && !step.status().isNotNeeded() && step.needs().stream()
+        return step.state() == StepState.NOT_REACHED
+                && !step.status().isNotNeeded()
+                && step.needs().stream()
                         .anyMatch(need -> need.on() == Need.Outcome.SUCCESS
                                 && step.reason().parents().contains(need.job())
                                 && !mayName(need.job()));
@@ -233,8 +235,11 @@ final class ChainRunView {
         json.startObject().text("name", step.job().value()).text("state", state.text());
         ChainResource.needs(json, withConditions(step), this::mayName);
         if (isNotNeeded(step)) {
-            json.bool("needed", false); }
- if (step.status().isTolerated()) { json.bool("tolerated", true); }
+            json.bool("needed", false);
+        }
+        if (step.status().isTolerated()) {
+            json.bool("tolerated", true);
+        }
         if (waits.lost(run, step).isPresent()) {
             json.text("reason", StepReason.LOST);
         } else if (!reason.code().isEmpty()) {
@@ -262,7 +267,8 @@ final class ChainRunView {
     private List<Need> withConditions(ChainStep step) {
         return jobs.apply(step.job())
                 .map(CatalogJob::job)
-                .filter(job -> job.state().uid().equals(step.uid()) && Set.copyOf(ChainStep.needsOf(job)).equals(Set.copyOf(step.needs())))
+                .filter(job -> job.state().uid().equals(step.uid())
+                        && Set.copyOf(ChainStep.needsOf(job)).equals(Set.copyOf(step.needs())))
                 .map(job -> job.definition().needs())
                 .orElse(step.needs());
     }
@@ -295,7 +301,6 @@ final class ChainRunView {
         } else if (state == StepState.DEFERRED && reason.code().equals(StepReason.PARENTS)) {
             return Optional.of("waits for " + parents + ", and is decided in another chain run");
         }
-        return Optional.of(reason.visibleTo(this::mayName).describe(parents))
-                .filter(text -> !text.isEmpty());
+        return Optional.of(reason.visibleTo(this::mayName).describe(parents)).filter(text -> !text.isEmpty());
     }
 }

@@ -172,7 +172,10 @@ public class ChainStepsResource {
     /** If the caller sees a success, other steps would tell of a hidden failure. */
     private static Stream<ChainStep> undone(ChainRunView view) {
         boolean succeeded = view.state() == ChainRun.State.SUCCESS;
-        return view.visibleSteps().filter(step -> succeeded ? view.isBlockedElsewhere(step) : !view.isNotNeeded(step) && !step.status().isTolerated());
+        return view.visibleSteps()
+                .filter(step -> succeeded
+                        ? view.isBlockedElsewhere(step)
+                        : !view.isNotNeeded(step) && !step.status().isTolerated());
     }
 
     private Set<JobName> withAncestors(Collection<JobName> below) {

@@ -92,7 +92,9 @@ record RepairView(RepairPlan plan, long added, List<String> warnings) {
             row.putAll(VerdictJson.of(verdict));
             row.keySet().retainAll(Set.of("job", "at", "day", "unit", "state", "reason"));
             row.putAll(new TreeMap<>(more));
- if (plan.conditional().contains(verdict)) { row.put("conditional", true); }
+            if (plan.conditional().contains(verdict)) {
+                row.put("conditional", true);
+            }
             return row;
         });
     }
