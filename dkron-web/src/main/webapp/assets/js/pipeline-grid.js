@@ -206,7 +206,7 @@ export class PipelineGrid {
 
 /** @param {Verdict} verdict */
 function stateOf(verdict) {
-    return verdict.marked && verdict.state === 'success' ? 'marked' : shownState(verdict);
+    return (verdict.marked || verdict.reason === 'marked') && verdict.state === 'success' ? 'marked' : shownState(verdict);
 }
 
 /** @param {string} name of the job @param {Verdict} verdict @param {string} column its heading */

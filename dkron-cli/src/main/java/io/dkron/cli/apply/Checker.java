@@ -9,6 +9,7 @@ import io.dkron.cli.file.Fault;
 import io.dkron.cli.file.JobFileException;
 import io.dkron.cli.file.JobParents;
 import io.dkron.cli.file.JobSource;
+import io.dkron.core.execution.RunVariables;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.UpstreamPrefix;
 import io.dkron.core.json.Json;
@@ -149,9 +150,8 @@ public final class Checker {
 
     /** The server was not told of this parent, so it takes the parent's variables for mistakes. */
     private static boolean namesVariableOf(String parent, String warning) {
-        String results = UpstreamPrefix.of(parent);
-        String state = "DKRON_PARENT_" + results.substring(UpstreamPrefix.COMMON.length(), results.length() - 1);
-        return warning.contains(results) || warning.contains(state);
+        return warning.contains(UpstreamPrefix.of(parent))
+                || warning.contains(RunVariables.parentVariable(parent) + ",");
     }
 
     private static String zone(Map<String, Object> body) {

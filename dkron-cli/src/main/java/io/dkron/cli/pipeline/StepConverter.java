@@ -132,7 +132,7 @@ final class StepConverter {
 
     private static SourceValue withRetryCap(SourceValue job) {
         boolean cut = job.find("retry_delay")
-                .flatMap(delay -> GoDuration.parseOrDays(delay.text()))
+                .flatMap(delay -> GoDuration.parse(GoDuration.daysAsHours(delay.text())))
                 .filter(delay -> delay.compareTo(DEFAULT_MAX_DELAY) > 0)
                 .isPresent();
         return cut && job.find("retry_max_delay").isEmpty()

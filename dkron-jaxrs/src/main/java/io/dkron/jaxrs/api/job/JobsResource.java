@@ -369,19 +369,10 @@ public class JobsResource {
                         ? ValidationAnswers.valid(
                                         call,
                                         checked.job(),
-                                        checkWarnings(call, parsed, before, checked.job()),
+                                        warnings(call, parsed, before, checked.job()),
                                         records.all(StoredKinds.CALENDARS))
                                 .build()
                         : OutcomeMapper.of(call, outcome, parsed.definition())));
-    }
-
-    /** {@code dkron apply} checks strictly, and without the parents that are in its files. Its save gets all warnings. */
-    private List<Problem> checkWarnings(Call call, JobJson.Parsed parsed, Optional<Job> before, Job job) {
-        List<Problem> warnings = warnings(call, parsed, before, job);
-        if (call.query().flag("strict")) {
-            warnings.removeAll(VariableWarnings.ofParents(job.definition()));
-        }
-        return warnings;
     }
 
     private List<Problem> warnings(Call call, JobJson.Parsed parsed, Optional<Job> before, Job job) {
