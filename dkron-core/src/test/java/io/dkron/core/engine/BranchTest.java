@@ -89,6 +89,16 @@ class BranchTest {
     }
 
     @Test
+    void aDisabledBranchIsSkippedInsteadOfFailingForAMissingKey() {
+        branches();
+        bench.toggle("left");
+
+        chains.succeed("extract");
+
+        assertThat(chains.states()).contains("left=skipped", "right=failed");
+    }
+
+    @Test
     void aFailureWithoutARunCanBeMarkedAsDone() {
         branches();
         chains.succeed("extract");

@@ -39,6 +39,17 @@ class RunContextTest {
     }
 
     @Test
+    void theFirstRunOfAnIntervalHasNoInstantBeforeIt() {
+        runs.save("job", "'schedule':'@every 1h'");
+        bench.pass(Duration.ofHours(1));
+        bench.pass(Duration.ofHours(1));
+
+        assertThat(bench.orders)
+                .extracting(order -> order.variables().run().get("DKRON_PREVIOUS_SCHEDULED_AT"))
+                .containsExactly(null, Bench.START.plus(Duration.ofHours(1)).toString());
+    }
+
+    @Test
     void noEditAndNoResultChangesWhatARunOrItsRetryLearns() {
         runs.save("a", daily(2));
         runs.save("slow", "'parent_job':'a'");

@@ -74,6 +74,8 @@ class OutcomeExplainerTest {
             case QUARANTINED -> missed + "the job was quarantined.";
             case NO_TARGET -> missed + "no node or worker could run it.";
             case RESULTS_TOO_LARGE -> missed + "the results of its parents were too large.";
+            case MISSING_KEY -> missed + "a result lacks a key that its condition needs.";
+            case CHAIN_TIMEOUT -> missed + "its chain_timeout had passed.";
             case INCOMPLETE_PERIOD -> missed + "its parents had not all succeeded for that period.";
         };
         assertThat(bench.explain("job")).isEqualTo(expected);

@@ -6,6 +6,7 @@ import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.admission.AdmissionDecision;
 import io.dkron.core.engine.admission.AdmissionResult;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
@@ -152,7 +153,7 @@ record FollowerStarter(
                     .orElse(0);
             leaveOut(chain, entry, step.notNeeded(refusal.get(), group), now);
             return true;
-        } else if (refusal.isPresent() && entry.definition().isActiveAt(now)) {
+        } else if (refusal.isPresent() && !isInactive(entry, run.withInput(plain), now)) {
             chains.record(chain, step.become(StepState.FAILED, refusal.get()));
             admission.drop(
                     entry, run.withInput(plain), DropReason.named(refusal.get().code()), now); // so that it is notified
@@ -170,6 +171,12 @@ record FollowerStarter(
         }
         return !(admission.submit(entry, run.withInput(InputResolver.withParents(input, entry, ends)), now)
                 instanceof AdmissionResult.Skipped);
+    }
+
+    /** A job that is switched off is skipped, and does not fail. */
+    private boolean isInactive(JobEntry entry, PendingRun run, Instant now) {
+        return admission.decide(entry, run, now) instanceof AdmissionDecision.Drop drop
+                && drop.reason() == DropReason.INACTIVE;
     }
 
     /** The job that began the chain run was started by hand if it has parents, so it has no conditions. */
