@@ -98,7 +98,7 @@ class Editor extends Page {
             return;
         }
         const blank = onUsableNode(prefilled(editGrants(account), NEW_JOB), members);
-        const start = job === null ? blank : this.copied === null ? job : prefilled(editGrants(account), { ...job, name: '' });
+        const start = job === null ? blank : this.copied === null ? job : prefilled(editGrants(account), copyOf(job));
         this.before = this.name === null ? blank : definitionOf(job);
         this.etag = this.name === null ? null : etag;
         if (job?.executor === 'worker' && job.executor_config?.app) { // no node has it, so the server does not list it
@@ -647,3 +647,9 @@ class Editor extends Page {
 }
 
 customElements.define('dk-editor', Editor);
+
+/** A copy of a step is not in its pipeline's file, whose next apply would prune it. */
+function copyOf(job) {
+    const metadata = job.metadata && Object.fromEntries(Object.entries(job.metadata).filter(([key]) => key !== 'dkron_pipeline'));
+    return { ...job, name: '', metadata };
+}

@@ -30,7 +30,7 @@ final class FilesOption {
             names = "--var",
             paramLabel = "<name=value>",
             description = "a value for one of the vars of a pipeline; may be repeated")
-    private Map<String, String> variables = new LinkedHashMap<>();
+    private List<String> variables = new ArrayList<>(); // for a map, picocli would interpret quotes
 
     @Option(
             names = "--var-file",
@@ -50,7 +50,13 @@ final class FilesOption {
         for (String file : variableFiles) {
             DocumentReader.read(file).map().forEach((name, value) -> inputs.put(name, value.text()));
         }
-        inputs.putAll(variables);
+        for (String variable : variables) {
+            String[] parts = variable.split("=", 2);
+            if (parts.length < 2) {
+                throw new IllegalArgumentException("--var: must be written as name=value");
+            }
+            inputs.put(parts[0], parts[1]);
+        }
         return contents.withJobs(new PipelineExpander(inputs).expand(contents));
     }
 

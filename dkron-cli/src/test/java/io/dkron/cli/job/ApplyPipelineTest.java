@@ -127,6 +127,16 @@ class ApplyPipelineTest extends CommandTest {
     }
 
     @Test
+    void aJobOfAnotherNameCannotMakeItselfAStep() {
+        server.store("{\"name\":\"other\",\"schedule\":\"@daily\",\"metadata\":{\"dkron_pipeline\":\"p\"}}");
+
+        dkron("apply", "-f", pipeline("p", "a")).ends(0);
+        dkron("apply", "-f", pipeline("p", "a"), "--prune", "-y").ends(0);
+
+        assertThat(server.names()).containsExactly("other", "p-a");
+    }
+
+    @Test
     void aChangeDuringAChainRunIsWarnedOf() {
         dkron("apply", "-f", pipeline("p", "a", "b")).ends(0);
         server.chainRuns("[{\"id\":\"8\",\"state\":\"success\"},{\"id\":\"7\",\"state\":\"running\"}]");
