@@ -242,7 +242,10 @@ public final class RepairPlanner {
     }
 
     private Optional<String> start(Job job, Verdict verdict, ParentVerdicts parents) {
-        Optional<ChainRunSteps> kept = chains.kept(job, verdict, resumes::containsKey);
+        Optional<RepairPlan.Resume> planned = plannedFor(job, verdict);
+        Optional<ChainRunSteps> kept = planned.isPresent()
+                ? planned.filter(resume -> !resume.isNew()).map(RepairPlan.Resume::chain)
+                : chains.kept(job, verdict, resumes::containsKey);
         if (kept.isEmpty() && !job.definition().hasParents() && chains.suitsBackfill(job, verdict)) {
             backfills
                     .computeIfAbsent(job.name(), name -> new RepairPlan.Range(name, new ArrayList<>()))
@@ -250,7 +253,8 @@ public final class RepairPlanner {
                     .add(verdict);
             return Optional.empty();
         }
-        Optional<ChainRunSteps> chain = kept.or(() -> chains.created(job, verdict));
+        Optional<ChainRunSteps> chain =
+                planned.map(RepairPlan.Resume::chain).or(() -> kept).or(() -> chains.created(job, verdict));
         if (chain.isEmpty()
                 || (kept.isEmpty()
                         && job.definition().hasParents()
@@ -268,6 +272,22 @@ public final class RepairPlanner {
         }
         add(chain.get(), true, verdict);
         return Optional.empty();
+    }
+
+    /** A resume also starts the outdated siblings of its jobs, so two for the same work would both run them. */
+    private Optional<RepairPlan.Resume> plannedFor(Job job, Verdict verdict) {
+        if (verdict.unit().span().isPresent()) {
+            return Optional.empty(); // a period has several chain runs, of which the last counts
+        }
+        return resumes.values().stream()
+                .filter(resume -> resume.verdicts()
+                                .get(0)
+                                .unit()
+                                .name()
+                                .equals(verdict.unit().name())
+                        && resume.chain().stepOf(job).isPresent()
+                        && verdicts.of(job, resume.chain().run()).unit().equals(verdict.unit()))
+                .findFirst();
     }
 
     private String whereToBegin(Verdict parent, String fault) {
