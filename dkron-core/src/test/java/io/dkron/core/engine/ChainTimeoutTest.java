@@ -45,6 +45,7 @@ class ChainTimeoutTest {
     void p53AStoppedRunFailsAsATimeoutWithoutARetryAndItsHandlerWaitsForItsEnd() {
         start("'retries':3");
         RunOrder order = chains.take("left");
+        assertThat(order.timeout()).as("for its node, if no leader stops it").contains(Duration.ofSeconds(30));
         bench.passInSeconds(19);
         assertThat(bench.all(Effect.Cancel.class)).isEmpty();
         bench.passInSeconds(5);

@@ -19,11 +19,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Makes the order for an execution. */
 final class Orders {
     /** Many web servers refuse a request with more than 8 KiB of headers. */
     private static final int MAX_PARENT_HEADERS = 1_000;
+
+    /** The leader stops a run at its deadline. Its node does so this much later, in case no leader can. */
+    private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(10);
 
     private Orders() {}
 
@@ -33,11 +37,12 @@ final class Orders {
                 .key()
                 .isTransferred()) { // the job may have changed since the start, and the Job has all that counts
             return new OpenOrder(
-                    withoutVariables(execution, KubernetesConfig.EXECUTOR, Collections.emptySortedMap(), job, deadline),
+                    withoutVariables(
+                            execution, KubernetesConfig.EXECUTOR, Collections.emptySortedMap(), job, now, deadline),
                     now,
                     Optional.empty());
         }
-        RunOrder order = withoutVariables(execution, job.executor(), job.executorConfig(), job, deadline);
+        RunOrder order = withoutVariables(execution, job.executor(), job.executorConfig(), job, now, deadline);
         return entry.valuesFor(execution)
                 .match(
                         params -> new OpenOrder(order.with(variables(execution, entry, params)), now, Optional.empty()),
@@ -66,8 +71,19 @@ final class Orders {
             String executor,
             SortedMap<String, String> config,
             JobDefinition job,
+            Instant now,
             Instant deadline) {
-        Optional<Duration> timeout = GoDuration.parse(job.timeout()).filter(d -> !d.isNegative() && !d.isZero());
+        Optional<Duration> left = execution
+                .input()
+                .context()
+                .deadline()
+                .map(end -> Duration.ofSeconds(
+                                Math.max(0, Duration.between(now, end).toSeconds()))
+                        .plus(DEADLINE_MARGIN));
+        Optional<Duration> timeout = Stream.concat(
+                        GoDuration.parse(job.timeout()).filter(d -> !d.isNegative() && !d.isZero()).stream(),
+                        left.stream())
+                .min(Duration::compareTo);
         return new RunOrder(
                 execution.id(),
                 execution.key(),
