@@ -85,6 +85,13 @@ public record ChainStep(
         return state() == StepState.WAITING && reason.code().equals(StepReason.RUNS_UNDER_WAY);
     }
 
+    /** Whether the chain run never came to it, so that a resume cannot begin there. */
+    public boolean isUnreached() {
+        return run.isEmpty()
+                && List.of(StepState.NOT_REACHED, StepState.DEFERRED, StepState.UNKNOWN)
+                        .contains(state());
+    }
+
     /** Whether somebody has marked its failure as done. */
     public boolean isMarked() {
         return reason.code().equals(StepReason.MARKED);

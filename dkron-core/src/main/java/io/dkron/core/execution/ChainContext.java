@@ -38,6 +38,11 @@ public record ChainContext(Optional<Instant> previous, SortedMap<String, String>
         return deadline.isPresent() && !now.isBefore(deadline.get());
     }
 
+    @Override
+    public String toString() {
+        return "ChainContext[previous=" + previous + ", deadline=" + deadline + "]";
+    }
+
     /** Writes its fields into an open object. */
     void write(JsonOut json) {
         previous.ifPresent(at -> json.time("previous", at));

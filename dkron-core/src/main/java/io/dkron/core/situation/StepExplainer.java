@@ -169,7 +169,8 @@ final class StepExplainer {
         SituationReason linked = reason.with("chain_run", run.id());
         Optional<ChainStep> own = chain.stepOf(job);
         if (own.filter(step -> step.status().isTolerated()).isPresent()) {
-            return linked.followedBy("The failure is tolerated (allow_failure).");
+            return new SituationReason(linked.state(), StepReason.TOLERATED, linked.message(), linked.details())
+                    .followedBy("The failure is tolerated (allow_failure).");
         }
         if (Set.of(SUCCESS, WAITING).contains(reason.state()) || reason.code().equals(NOT_NEEDED)) {
             return linked;

@@ -125,10 +125,7 @@ public record ChainRunRequests(
         if (entry.get().definition().disabled()) {
             return Optional.of(new Outcome.JobDisabled(from));
         }
-        boolean unreached = step.get().run().isEmpty()
-                && List.of(StepState.NOT_REACHED, StepState.DEFERRED, StepState.UNKNOWN)
-                        .contains(step.get().state());
-        return unreached
+        return step.get().isUnreached()
                 ? Optional.of(new Outcome.NotResumable(
                         "It did not reach " + from + ". Resume it from a job before that one."))
                 : Optional.empty();

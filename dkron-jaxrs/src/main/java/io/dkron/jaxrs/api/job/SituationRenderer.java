@@ -95,8 +95,10 @@ public final class SituationRenderer {
 
     /** For {@code ?fold}. */
     byte[] addPipelineTo(byte[] json, FoldedRow row) {
-        Function<Job, SituationState> stateOf =
-                job -> reader.orElseThrow().reasons(job).get(0).state();
+        Function<Job, SituationState> stateOf = job -> {
+            SituationReason reason = reader.orElseThrow().reasons(job).get(0);
+            return reason.code().equals(StepReason.TOLERATED) ? SituationState.SUCCESS : reason.state();
+        };
         return row.isPipeline()
                 ? withField(json, "pipeline", Rendered.json(out -> row.writeSummary(out, stateOf)))
                 : json;

@@ -180,7 +180,10 @@ public class ChainRunsResource {
         List<String> warnings = view.resumeWarnings(from);
         if (call.query().flag("dry_run")) {
             List<String> restarts = from.map(List::of).orElseGet(view::plannedRestarts).stream()
-                    .filter(job -> view.step(job).isPresent() || from.isEmpty())
+                    .filter(job -> from.isEmpty()
+                            || view.step(job)
+                                    .filter(step -> !step.isUnreached())
+                                    .isPresent())
                     .map(JobName::value)
                     .toList();
             return CompletableFuture.completedStage(
