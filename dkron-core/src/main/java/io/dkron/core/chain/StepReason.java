@@ -95,7 +95,7 @@ public record StepReason(String code, List<JobName> parents, String note) {
     public String describe(String names) {
         return switch (code) {
             case PARENTS -> "waits for " + names;
-            case CONDITION -> "its condition on " + names + " was not met";
+            case CONDITION -> "its condition on " + (parents.isEmpty() ? "a parent" : names) + " was not met";
             case CANCELLED -> "the chain was cancelled at or before " + names;
             case NOT_IN_CHAIN_RUN ->
                 "this chain run does not include " + names

@@ -204,7 +204,13 @@ public record ResumePreparer(VerdictReader verdicts) {
         if (step.state() != StepState.DEFERRED
                 && !step.status().isNotNeeded()
                 && verdict.filter(this::isWaived).isPresent()) {
-            return step.notNeeded(StepReason.of(StepReason.WHEN), 0);
+            boolean byOwnValue = verdicts.index()
+                    .of(verdicts.jobOf(verdict.get()))
+                    .find(verdict.get().unit())
+                    .flatMap(JobOutcomes.UnitRecords::decision)
+                    .filter(decision -> decision.reason().code().equals(StepReason.WHEN))
+                    .isPresent();
+            return step.notNeeded(StepReason.of(byOwnValue ? StepReason.WHEN : StepReason.CONDITION), 0);
         }
         return verdict.filter(any -> step.state() != StepState.DEFERRED)
                 .flatMap(ResumePreparer::success)

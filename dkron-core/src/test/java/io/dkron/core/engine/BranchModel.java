@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,17 +87,35 @@ final class BranchModel {
     }
 
     /** Starts the topmost of these jobs again, and has all below them judged. */
-    void restart(List<String> jobs, boolean timed, Instant now) {
+    void restart(List<String> wanted, boolean timed, Instant now) {
         timedFrom = timed ? Optional.of(now) : Optional.empty();
+        Set<String> jobs = new LinkedHashSet<>(wanted);
+        jobs.removeAll(below(jobs));
+        if (jobs.stream()
+                .anyMatch(job -> refusal(job)
+                        .filter(cell -> cell.state() == State.NOT_NEEDED)
+                        .isPresent())) {
+            jobs(State.NOT_NEEDED::equals).stream()
+                    .filter(job -> !cells.get(job).chosenBy().equals(WITH_PARENTS))
+                    .filter(job -> !required(job).isEmpty()
+                            && required(job).stream().allMatch(this::isMet)
+                            && refusal(job).isEmpty())
+                    .forEach(jobs::add);
+        }
+        Set<String> below = below(jobs);
+        below.forEach(job -> cells.put(job, Cell.of(State.PENDING)));
+        jobs.stream().filter(job -> !below.contains(job)).forEach(job -> cells.put(job, byValues(job, now)));
+        advance(now);
+    }
+
+    private Set<String> below(Set<String> jobs) {
         Set<String> below = new HashSet<>();
         steps.forEach((job, step) -> {
             if (step.edges().stream().anyMatch(edge -> jobs.contains(edge.parent()) || below.contains(edge.parent()))) {
                 below.add(job);
             }
         });
-        below.forEach(job -> cells.put(job, Cell.of(State.PENDING)));
-        jobs.stream().filter(job -> !below.contains(job)).forEach(job -> cells.put(job, byValues(job, now)));
-        advance(now);
+        return below;
     }
 
     /** @param exitCode -1 if it was stopped */
@@ -166,21 +185,26 @@ final class BranchModel {
         };
     }
 
-    private Cell byValues(String job, Instant now) {
+    private Optional<Cell> refusal(String job) {
         Step step = steps.get(job);
         List<Edge> judged = step.edges().stream()
                 .filter(edge -> !edge.modes().isEmpty() && isMet(edge))
                 .toList();
         if (judged.stream().anyMatch(edge -> cells.get(edge.parent()).mode().isEmpty())) {
-            return Cell.of(State.MISSING_KEY);
+            return Optional.of(Cell.of(State.MISSING_KEY));
         }
         for (Edge edge : judged) {
             if (!edge.modes().contains(cells.get(edge.parent()).mode().orElseThrow())) {
-                return new Cell(State.NOT_NEEDED, -1, Optional.empty(), edge.parent());
+                return Optional.of(new Cell(State.NOT_NEEDED, -1, Optional.empty(), edge.parent()));
             }
         }
-        if (step.onlyDry().filter(wanted -> wanted != dry).isPresent()) {
-            return Cell.of(State.NOT_NEEDED);
+        return step.onlyDry().filter(wanted -> wanted != dry).map(wanted -> Cell.of(State.NOT_NEEDED));
+    }
+
+    private Cell byValues(String job, Instant now) {
+        Step step = steps.get(job);
+        if (refusal(job).isPresent()) {
+            return refusal(job).get();
         }
         Optional<Instant> deadline = timedFrom.flatMap(from -> step.timeout().map(from::plus));
         if (deadline.filter(at -> !now.isBefore(at)).isPresent()) {

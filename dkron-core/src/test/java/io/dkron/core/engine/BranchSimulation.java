@@ -76,9 +76,9 @@ final class BranchSimulation {
             for (int i = 0;
                     i < steps.size() && !days.get(day).jobs(State::hasFailed).isEmpty();
                     i++) {
-                assertThat(days.get(day).jobs(State::hasFailed))
+                assertThat(withoutMissingKeys(day, days.get(day).jobs(State::hasFailed)))
                         .as(this::history)
-                        .isEqualTo(days.get(day).jobs(State.MISSING_KEY::equals));
+                        .isEmpty();
                 rerun(day);
             }
             assertThat(days.get(day).jobs(State::isDone)).as(this::history).hasSameSizeAs(steps.keySet());

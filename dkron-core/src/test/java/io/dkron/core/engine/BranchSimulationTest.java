@@ -12,6 +12,9 @@ import org.junit.jupiter.api.Test;
 /** {@code -Ddkron.branch.seeds=N} tries more seeds. */
 @Tag("slow")
 class BranchSimulationTest {
+    /** Two stale siblings, of which only one still has its chain run. */
+    private static final long RARE_SEED = 980_069;
+
     @Test
     void p52EachStepStartsStopsAndCountsAsTheModelSays() {
         long first = Long.getLong("dkron.tests.seed", 1);
@@ -24,6 +27,7 @@ class BranchSimulationTest {
             seen.addAll(simulation.seen);
         }
 
+        seeds.assertThatCode(new BranchSimulation(RARE_SEED)::run).doesNotThrowAnyException();
         seeds.assertAll();
         assertThat(seen).containsExactlyInAnyOrder(State.values());
     }

@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@link BranchSimulation} covers the combinations. These are the cases that it leaves out, and what people are told. */
 class BranchTest {
@@ -106,6 +108,36 @@ class BranchTest {
         assertThat(pipeline.mark(chains.newest(), "left").done()).isTrue();
 
         assertThat(verdict("left")).isEqualTo("success marked");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void p52ARepairAfterAnEditDoesNotLeaveBothBranchesOut(boolean expired) {
+        branches();
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.fail("left", 1);
+        runs.save("left", when("new"));
+        runs.save("right", when("all"));
+        if (expired) {
+            new StoreEditor(bench).expireChainRuns();
+        }
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("right 03-02", "join 03-02");
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+    }
+
+    @Test
+    void siblingsWhoseChainRunsDifferAreRepairedOnce() {
+        runs.save("extract", daily(2));
+        runs.save("left", "'parent_job':'extract'");
+        runs.save("right", "'parent_job':'extract'");
+        pipeline.days.failing.add("right 03-02");
+        pipeline.until(2, 3);
+        new StoreEditor(bench).expireChainRuns();
+        pipeline.repair(2, 2);
+        pipeline.rerun("extract", 2, true);
+
+        assertThat(pipeline.repair(2, 2)).containsExactlyInAnyOrder("left 03-02", "right 03-02");
     }
 
     @Test
