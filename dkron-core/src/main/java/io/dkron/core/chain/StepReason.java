@@ -118,6 +118,7 @@ public record StepReason(String code, List<JobName> parents, String note) {
                 "the result of " + names + " lacks " + (note.isEmpty() ? "a key" : "the key " + note)
                         + " that its condition needs; once that job writes it, resume from there";
             case CHAIN_TIMEOUT -> "it had not ended within its chain_timeout";
+            case TOLERATED -> "it failed, which its allow_failure tolerates";
             case INACTIVE -> "it was disabled, or outside starts_at and expires_at";
             case LOST -> "its node was out of reach";
             case DELETED -> "the job was deleted";

@@ -293,7 +293,7 @@ final class ChainRunView {
 
     private Optional<String> message(ChainStep step, StepState state, StepReason reason, String parents) {
         if (step.status().isTolerated()) {
-            return Optional.of("it failed, which its allow_failure tolerates");
+            return Optional.of(StepReason.of(StepReason.TOLERATED).describe(parents));
         } else if (state == StepState.QUEUED) {
             return Optional.of("waits in the queue");
         } else if (state == StepState.UNKNOWN) {
