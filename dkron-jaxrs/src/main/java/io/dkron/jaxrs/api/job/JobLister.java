@@ -2,8 +2,6 @@ package io.dkron.jaxrs.api.job;
 
 import io.dkron.core.job.JobName;
 import io.dkron.jaxrs.access.JobVisibility;
-import io.dkron.jaxrs.api.pipeline.FoldedRow;
-import io.dkron.jaxrs.api.pipeline.JobListFolder;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.ListParameters;
 import io.dkron.jaxrs.message.Parameters;

@@ -8,7 +8,6 @@ import io.dkron.core.situation.SituationReader;
 import io.dkron.core.situation.SituationReason;
 import io.dkron.core.situation.SituationState;
 import io.dkron.core.situation.TaskExplainer;
-import io.dkron.jaxrs.api.pipeline.FoldedRow;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;

@@ -16,6 +16,7 @@ import io.dkron.core.problem.Validated;
 import io.dkron.core.situation.ChainRunExplainer;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.api.job.PipelineFinder;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;

@@ -7,6 +7,7 @@ import io.dkron.core.json.Json;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.api.job.PipelineFinder;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.server.service.job.JobService;

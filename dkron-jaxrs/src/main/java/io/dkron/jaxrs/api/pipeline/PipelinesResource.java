@@ -8,6 +8,7 @@ import io.dkron.core.json.JsonOut;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.api.job.PipelineFinder;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;

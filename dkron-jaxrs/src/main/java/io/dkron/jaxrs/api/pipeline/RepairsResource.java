@@ -14,6 +14,7 @@ import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.api.job.PipelineFinder;
 import io.dkron.jaxrs.api.validation.PipelineChecker;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;

@@ -1,4 +1,4 @@
-package io.dkron.jaxrs.api.pipeline;
+package io.dkron.jaxrs.api.job;
 
 import io.dkron.core.job.Job;
 import io.dkron.core.json.JsonOut;
@@ -14,7 +14,7 @@ import java.util.function.Function;
  *
  * @param members at least one, each after its parents
  */
-public record FoldedRow(List<CatalogJob> members) {
+record FoldedRow(List<CatalogJob> members) {
     private static final String NAME_KEY = "dkron_pipeline";
 
     /** The worst comes last, and causes rank above their effects. The states that are not listed rank below success. */
@@ -36,21 +36,21 @@ public record FoldedRow(List<CatalogJob> members) {
             SituationState.FAILED,
             SituationState.QUARANTINED);
 
-    public FoldedRow {
+    FoldedRow {
         members = List.copyOf(members);
     }
 
     /** The job that stands for the row. */
-    public CatalogJob first() {
+    CatalogJob first() {
         return members.get(0);
     }
 
-    public boolean isPipeline() {
+    boolean isPipeline() {
         return members.size() > 1;
     }
 
     /** Writes the value of the field {@code pipeline}. */
-    public void writeSummary(JsonOut json, Function<Job, SituationState> stateOf) {
+    void writeSummary(JsonOut json, Function<Job, SituationState> stateOf) {
         Job first = first().job();
         Map.Entry<String, SituationState> worst = members.stream()
                 .map(member -> Map.entry(member.job().name().value(), stateOf.apply(member.job())))

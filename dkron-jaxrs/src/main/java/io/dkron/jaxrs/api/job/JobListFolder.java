@@ -1,4 +1,4 @@
-package io.dkron.jaxrs.api.pipeline;
+package io.dkron.jaxrs.api.job;
 
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -14,19 +14,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Groups and filters the list of jobs by pipeline, as the caller sees them. For one request. */
-public final class JobListFolder {
+final class JobListFolder {
     private final JobService jobs;
     private final JobVisibility sight;
     private final PipelineFinder finder;
 
-    public JobListFolder(JobService jobs, JobVisibility sight) {
+    JobListFolder(JobService jobs, JobVisibility sight) {
         this.jobs = jobs;
         this.sight = sight;
         this.finder = new PipelineFinder(jobs, sight);
     }
 
     /** Narrows the query to this job's pipeline. A hidden job has none, like a missing one. */
-    public JobQuery within(JobQuery query, JobName member) {
+    JobQuery within(JobQuery query, JobName member) {
         Set<JobName> names = jobs.find(member).map(CatalogJob::job).filter(sight::has).stream()
                 .flatMap(job -> finder.of(job).stream())
                 .map(Job::name)
@@ -35,7 +35,7 @@ public final class JobListFolder {
     }
 
     /** The rows of all pages. A pipeline takes the place of the first of its jobs in the query's order. */
-    public List<FoldedRow> fold(JobQuery query) {
+    List<FoldedRow> fold(JobQuery query) {
         Map<JobName, CatalogJob> unplaced = new HashMap<>();
         List<CatalogJob> matches = jobs.list(query.rows(0, Integer.MAX_VALUE)).jobs();
         matches.forEach(match -> unplaced.put(match.job().name(), match));

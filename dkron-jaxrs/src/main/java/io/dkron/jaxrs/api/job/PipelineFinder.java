@@ -1,4 +1,4 @@
-package io.dkron.jaxrs.api.pipeline;
+package io.dkron.jaxrs.api.job;
 
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -18,9 +18,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Finds pipelines: the sets of jobs that are connected as parents and dependents. A hidden job connects nothing. */
-record PipelineFinder(JobService jobs, JobVisibility sight) {
+public record PipelineFinder(JobService jobs, JobVisibility sight) {
     /** Ordered by their first jobs. */
-    List<List<Job>> all() {
+    public List<List<Job>> all() {
         Set<JobName> seen = new HashSet<>();
         List<List<Job>> all = new ArrayList<>();
         for (CatalogJob each : jobs.list(sight.within(JobQuery.ALL)).jobs()) {
@@ -37,7 +37,7 @@ record PipelineFinder(JobService jobs, JobVisibility sight) {
     }
 
     /** The jobs of this job's pipeline, each after its parents. The order is the same for each of them. */
-    List<Job> of(Job job) {
+    public List<Job> of(Job job) {
         Set<JobName> members = new TreeSet<>(Lineage.reachable(
                 List.of(job.name()),
                 name -> Stream.concat(parents(name).stream(), dependents(name).stream())
@@ -49,7 +49,7 @@ record PipelineFinder(JobService jobs, JobVisibility sight) {
     }
 
     /** Answers 404 for a hidden job, as for a missing one. */
-    Job visible(String name) {
+    public Job visible(String name) {
         return jobs.find(new JobName(name))
                 .map(CatalogJob::job)
                 .filter(sight::has)
@@ -57,12 +57,12 @@ record PipelineFinder(JobService jobs, JobVisibility sight) {
     }
 
     /** Includes hidden jobs. The topmost come first. */
-    List<Job> withAncestors(List<Job> lowest) {
+    public List<Job> withAncestors(List<Job> lowest) {
         return existing(Lineage.reachable(names(lowest), this::parents));
     }
 
     /** The jobs beside and below these that lead to a join, hidden ones too. A resume of their chain runs can go back to a common root. */
-    List<Job> otherBranches(List<Job> ancestors) {
+    public List<Job> otherBranches(List<Job> ancestors) {
         Set<JobName> own = Set.copyOf(names(ancestors));
         Set<JobName> related = Lineage.reachable(names(ancestors), this::dependents);
         List<JobName> joined = related.stream()
