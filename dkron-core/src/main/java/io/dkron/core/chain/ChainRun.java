@@ -157,7 +157,7 @@ public record ChainRun(
 
     /** From when a {@code chain_timeout} counts. Empty in a backfill or a repair. */
     public Optional<Instant> timedFrom() {
-        if (backfill().isPresent()) {
+        if (!runClass().hasDeadline()) {
             return Optional.empty();
         }
         return resumes() == 0 ? Optional.of(startedAt) : resume.timedFrom();

@@ -56,6 +56,11 @@ public enum RunClass {
         return this == REGULAR || this == RERUN;
     }
 
+    /** Whether {@code chain_timeout} applies. The resume of a repair says itself that it does not. */
+    public boolean hasDeadline() {
+        return this == REGULAR || this == RERUN;
+    }
+
     /** Whether {@code longest} applies. It does to a run of a backfill that can keep the job's other runs waiting. */
     public boolean isTimed(JobDefinition job) {
         return this != BACKFILL || job.isExclusive() || job.isSet(JobFields.POOLS);

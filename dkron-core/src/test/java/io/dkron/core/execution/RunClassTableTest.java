@@ -64,6 +64,9 @@ class RunClassTableTest {
             row(
                     "makes a scheduled run skip if the job forbids [overlap](queues.md#overlap); otherwise that run waits",
                     RunClass::isFresh),
+            row(
+                    "is stopped by [`chain_timeout`](branches.md#set-a-deadline), unless a repair started it",
+                    RunClass::hasDeadline),
             row("is cancelled by `overlap: replace`", RunClass::isReplaceable),
             row("sets the next run of `@after`, and deletes an `ephemeral` job", RunClass::advancesJob),
             row("takes only [pool and node slots](queues.md) for which no other run waits", RunClass::yieldsSlots),

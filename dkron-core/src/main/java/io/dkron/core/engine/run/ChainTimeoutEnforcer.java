@@ -67,8 +67,7 @@ public final class ChainTimeoutEnforcer implements RunListener, LeaderTask {
         RunInput input = group.input();
         if (entry.definition().isSet(JobFields.CHAIN_TIMEOUT)
                 && input.chain().isEmpty()
-                && input.backfill().isEmpty()
-                && input.task().isEmpty()) {
+                && input.runClass().hasDeadline()) {
             ChainContext context = input.context().withDeadline(deadline(entry.definition(), group.at()));
             input = input.withContext(context);
         }
