@@ -56,7 +56,7 @@ class SaveWarningsIT {
 
         assertThat(dkron(job, "apply -f -")).contains("reads DKRON_FROM_LOAD_ROWS", "reads DKRON_PARAM_DAY");
         assertThat(dkron(job, "apply -f -")).contains("unchanged").doesNotContain("updated");
-        assertThat(warnings(200, "PUT", PATH + "?strict", job)).contains("DKRON_FROM_LOAD_ROWS", "DKRON_PARAM_DAY");
+        assertThat(warnings(201, "PUT", PATH + "?strict", job)).contains("DKRON_FROM_LOAD_ROWS", "DKRON_PARAM_DAY");
         assertThat(send(200, "GET", PATH, "").json().at("/keep/age").asText()).isEqualTo("168h");
     }
 
