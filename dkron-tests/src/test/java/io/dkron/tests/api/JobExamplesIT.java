@@ -44,6 +44,7 @@ class JobExamplesIT {
     Path folder;
 
     private final Api api = bench.api();
+    private final Set<String> savedNames = new TreeSet<>();
 
     static List<JobExample> examples() {
         return Stream.of(
@@ -80,6 +81,9 @@ class JobExamplesIT {
 
     /** Checks it, saves it, and before it the parents that it needs. */
     private void save(JobExample example) {
+        if (!savedNames.add(example.name())) {
+            return; // the common parent of two branches
+        }
         List<String> parents = new ArrayList<>(example.job().path("needs").findValuesAsText("job"));
         parents.add(example.job().path("parent_job").asText());
         examples().stream().filter(e -> parents.contains(e.name())).forEach(this::save);
