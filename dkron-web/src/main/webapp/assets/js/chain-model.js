@@ -1,4 +1,7 @@
-// The parents and the followers of a job. Pure.
+// The parents and the followers of a job, and their conditions as short texts.
+
+import { plain } from './text.js';
+import { say } from './words.js';
 
 /**
  * @typedef {{job: string, on?: string, when?: Record<string, string[]>|null, optional?: boolean}} Need
@@ -18,4 +21,15 @@ export function followers(chain) {
  */
 export function needsOf({ parent_job: parent, needs }) {
     return [...(parent ? [{ job: String(parent) }] : []), ...(Array.isArray(needs) ? needs.filter((need) => need?.job) : [])];
+}
+
+/** One text for each key: mode=new|mixed. @param {Need['when']} when */
+export function whenTerms(when) {
+    const quoted = (/** @type {string} */ value) => (/^[^\s|,"]+$/.test(value) ? value : JSON.stringify(value));
+    return Object.entries(when ?? {}).map(([key, values]) => plain(`${key}=${values.map(quoted).join('|')}`));
+}
+
+/** All that differs from a plain "after its success". @param {Need} need @returns {string[]} */
+export function needTerms({ on = 'success', when, optional }) {
+    return [...(on === 'success' ? [] : [on]), ...whenTerms(when), ...(optional ? [say('chain.optional')] : [])];
 }

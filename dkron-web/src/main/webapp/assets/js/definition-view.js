@@ -1,7 +1,7 @@
 // The definition of a job in words, from the table of job fields, and as JSON for the API.
 
 import { jobPage } from './address.js';
-import { needsOf } from './chain-model.js';
+import { needsOf, whenTerms } from './chain-model.js';
 import { definitionOf, isMap, overlapOf, textOf } from './definition.js';
 import { bdi, el, longText, timeNode } from './dom.js';
 import { keyLabel, sayOr } from './editor-layout.js';
@@ -10,7 +10,6 @@ import { LONGEST, code, fact, pairs, parentLinks } from './facts.js';
 import { icon } from './icons.js';
 import { masked } from './installed.js';
 import { jobFields, shownFields } from './job-fields.js';
-import { whenTerms } from './need-words.js';
 import { note } from './news.js';
 import { instant } from './time.js';
 import { say, sayCount } from './words.js';

@@ -1,9 +1,8 @@
 // Rows and values for lists of facts.
 
 import { jobPage } from './address.js';
-import { needsOf } from './chain-model.js';
+import { needsOf, needTerms } from './chain-model.js';
 import { bdi, el, longText } from './dom.js';
-import { needTerms } from './need-words.js';
 import { say } from './words.js';
 
 export const LONGEST = 2000;

@@ -1,7 +1,7 @@
 // The graph of a pipeline: a card for each job and an arrow from each parent, placed by dagre. It can be zoomed and dragged.
 
+import { needTerms } from './chain-model.js';
 import { el, setChildren, setText } from './dom.js';
-import { needTerms } from './need-words.js';
 import { drawableLevels } from './pipeline-model.js';
 import { took } from './pipeline-runs.js';
 import { lookOf, statusIcon, statusWord } from './status.js';

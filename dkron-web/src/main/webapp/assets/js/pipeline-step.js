@@ -3,10 +3,10 @@
 import { actionButton, doing, runJob } from './actions.js';
 import { jobApi, jobPage, pipelinePage, runPage } from './address.js';
 import { get } from './api.js';
+import { needTerms } from './chain-model.js';
 import { confirmMark, mayRun, readStep, repeatStep } from './chain-resume.js';
 import { bdi, el, instantNode, longText, setChildren } from './dom.js';
 import { LogView } from './log-view.js';
-import { needTerms } from './need-words.js';
 import { wasReached } from './pipeline-model.js';
 import { took } from './pipeline-runs.js';
 import { prefixed } from './prefix.js';
