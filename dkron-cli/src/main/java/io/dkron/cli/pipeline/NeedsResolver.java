@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Turns the short names and patterns in the {@code needs} of one file into the names of jobs. Immutable. */
@@ -24,7 +25,11 @@ final class NeedsResolver {
      * @param lastSteps the jobs that a follower of this block waits for
      */
     record Block(
-            String name, SourceValue source, Optional<SourceValue> needs, List<Step> steps, List<String> lastSteps) {}
+            String name,
+            SourceValue source,
+            Optional<SourceValue> needs,
+            List<PipelineStep> steps,
+            List<String> lastSteps) {}
 
     private final String prefix;
     private final List<List<Block>> entries;
@@ -39,14 +44,26 @@ final class NeedsResolver {
 
     StepGraph resolve() {
         checkNames();
-        List<Step> steps = new ArrayList<>();
+        Map<String, List<List<SourceValue>>> needs = new HashMap<>();
         List<Block> before = List.of();
         for (List<Block> copies : entries) {
             for (Block block : copies) {
-                List<SourceValue> needs = block.needs().isPresent() ? written(block) : implied(block, before);
-                block.steps().forEach(step -> steps.add(step.needs().isEmpty() ? step.after(needs) : step));
+                needs.put(block.name(), block.needs().isPresent() ? written(block) : List.of(implied(block, before)));
             }
             before = copies;
+        }
+        return graph(needs, new BranchJoiner(graph(needs, UnaryOperator.identity()))::join);
+    }
+
+    /** @param needs for each block and each of its written entries, the entries that this stands for */
+    private StepGraph graph(Map<String, List<List<SourceValue>>> needs, UnaryOperator<List<SourceValue>> joiner) {
+        List<PipelineStep> steps = new ArrayList<>();
+        for (Block block : blocks) {
+            List<SourceValue> own = needs.get(block.name()).stream()
+                    .map(joiner)
+                    .flatMap(List::stream)
+                    .toList();
+            block.steps().forEach(step -> steps.add(step.needs().isEmpty() ? step.after(own) : step));
         }
         return new StepGraph(steps);
     }
@@ -73,7 +90,7 @@ final class NeedsResolver {
                 .toList();
     }
 
-    private String shortName(Step step) {
+    private String shortName(PipelineStep step) {
         return step.name().substring(prefix.length() + 1);
     }
 
@@ -83,25 +100,27 @@ final class NeedsResolver {
                 .flatMap(other -> other.lastSteps().stream())
                 .map(job -> need.with("job", job))
                 .toList();
-        checkCount(needs, block.source());
+        checkCount(needs.size(), block.source());
         return needs;
     }
 
-    private List<SourceValue> written(Block block) {
+    private List<List<SourceValue>> written(Block block) {
         SourceValue written = block.needs().orElseThrow();
-        List<SourceValue> needs = new ArrayList<>();
+        List<List<SourceValue>> needs = new ArrayList<>();
         for (SourceValue entry : written.isList() ? written.list() : List.of(written)) {
             SourceValue need = entry.isMap() ? entry : entry.replacedBy(Map.of("job", entry));
             need.checkKeys(PipelineKeys.NEED, "an entry of needs");
             SourceValue pattern = need.require("job");
-            jobs(pattern, block).forEach(job -> needs.add(need.with("job", pattern.replacedBy(job))));
-            checkCount(needs, written);
+            needs.add(jobs(pattern, block).stream()
+                    .map(job -> need.with("job", pattern.replacedBy(job)))
+                    .toList());
+            checkCount(needs.stream().mapToInt(List::size).sum(), written);
         }
         return needs;
     }
 
-    private static void checkCount(List<SourceValue> needs, SourceValue at) {
-        if (needs.size() > MAX_NEEDS) {
+    private static void checkCount(int needs, SourceValue at) {
+        if (needs > MAX_NEEDS) {
             throw at.error("waits for more than " + MAX_NEEDS + " steps; join them in groups first");
         }
     }

@@ -86,7 +86,7 @@ public final class PipelineExpander {
     }
 
     private static void checkOneFirstStep(StepGraph graph) {
-        List<Step> first =
+        List<PipelineStep> first =
                 graph.steps().stream().filter(step -> step.needs().isEmpty()).toList();
         if (first.size() > 1) {
             throw first.get(1)
@@ -100,7 +100,7 @@ public final class PipelineExpander {
     private List<JobSource> jobs(String name, SourceValue top, StepGraph graph) {
         StepConverter converter = new StepConverter(name, top, graph);
         List<JobSource> jobs = new ArrayList<>();
-        for (Step step : graph.steps()) {
+        for (PipelineStep step : graph.steps()) {
             limits.addCopy(top.section("params"));
             step.needs().forEach(limits::addCopy);
             jobs.add(JobSource.ofStep(name, converter.convert(step)));

@@ -34,7 +34,7 @@ final class StepConverter {
         this.graph = graph;
     }
 
-    SourceValue convert(Step step) {
+    SourceValue convert(PipelineStep step) {
         SourceValue own = step.fields();
         SourceValue job = step.needs().isEmpty() ? first(own) : follower(step);
         // A step's own "chain_timeout: null" keeps the limit away, so the key counts and not its value.
@@ -72,7 +72,7 @@ final class StepConverter {
         }
     }
 
-    private SourceValue follower(Step step) {
+    private SourceValue follower(PipelineStep step) {
         SourceValue declared = top.section("params");
         Map<String, SourceValue> inherited = new LinkedHashMap<>();
         declared.map().forEach((name, keys) -> inherited.put(name, keys.with("inherit", keys.replacedBy(true))));

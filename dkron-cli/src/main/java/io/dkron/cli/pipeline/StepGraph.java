@@ -14,15 +14,15 @@ import java.util.stream.IntStream;
 /** The steps of one file with the dependencies between them. It has no cycle. Immutable. */
 final class StepGraph {
     /** Parents come before their followers. */
-    private final List<Step> steps;
+    private final List<PipelineStep> steps;
 
     private final Set<String> handlers = new HashSet<>();
 
     /** @throws io.dkron.cli.file.JobFileException if the steps form a cycle */
-    StepGraph(List<Step> written) {
+    StepGraph(List<PipelineStep> written) {
         Lineage lineage = new Lineage(written.stream().map(StepGraph::member).toList(), name -> List.of());
         Map<JobName, Lineage.Cycle> cycles = lineage.cycles();
-        for (Step step : written) {
+        for (PipelineStep step : written) {
             Lineage.Cycle cycle = cycles.get(new JobName(step.name()));
             if (cycle != null) {
                 throw step.needs()
@@ -32,25 +32,25 @@ final class StepGraph {
             }
         }
         steps = IntStream.of(lineage.parentsFirst()).mapToObj(written::get).toList();
-        for (Step step : steps) {
+        for (PipelineStep step : steps) {
             if (step.needs().stream().anyMatch(StepGraph::isMetByFailure) || runsOnlyBelowHandler(step)) {
                 handlers.add(step.name());
             }
         }
     }
 
-    private static Lineage.Member member(Step step) {
+    private static Lineage.Member member(PipelineStep step) {
         return new Lineage.Member(
                 new JobName(step.name()),
                 step.parents().stream().map(JobName::new).toList());
     }
 
-    List<Step> steps() {
+    List<PipelineStep> steps() {
         return steps;
     }
 
     /** Whether the step handles a failure, always runs, or can only run below such a step. */
-    boolean isHandler(Step step) {
+    boolean isHandler(PipelineStep step) {
         return handlers.contains(step.name());
     }
 
@@ -59,11 +59,12 @@ final class StepGraph {
      * although the work has failed.
      */
     List<String> lastSteps() {
-        List<Step> work = steps.stream().filter(step -> !isHandler(step)).toList();
+        List<PipelineStep> work =
+                steps.stream().filter(step -> !isHandler(step)).toList();
         Set<String> followed =
                 work.stream().flatMap(step -> step.parents().stream()).collect(Collectors.toSet());
         return work.stream()
-                .map(Step::name)
+                .map(PipelineStep::name)
                 .filter(name -> !followed.contains(name))
                 .toList();
     }
@@ -75,9 +76,9 @@ final class StepGraph {
                 .isPresent();
     }
 
-    private boolean runsOnlyBelowHandler(Step step) {
+    private boolean runsOnlyBelowHandler(PipelineStep step) {
         List<SourceValue> onHandlers = step.needs().stream()
-                .filter(need -> handlers.contains(Step.parent(need)))
+                .filter(need -> handlers.contains(PipelineStep.parent(need)))
                 .toList();
         boolean needsOne = !has(step.fields(), "join", "any")
                 && onHandlers.stream().anyMatch(need -> !has(need, "optional", "true"));

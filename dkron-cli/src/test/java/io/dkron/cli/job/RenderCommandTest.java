@@ -11,6 +11,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Need;
 import io.dkron.core.job.ShellEnv;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
@@ -222,6 +223,57 @@ class RenderCommandTest extends CommandTest {
         assertThat(dkron("render", "-Rf", folder.toString()).ends(0).out()).contains("name: p-eu-tidy");
         assertThat(dkron("render", "-f", folder + "/lib/part.yaml").ends(1).err())
                 .contains("cannot be applied by itself");
+    }
+
+    private static List<String> optionalParents(JobDefinition job) {
+        return job.needs().stream()
+                .filter(Need::optional)
+                .map(need -> need.job().value())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", needs: ['r-*']", ", needs: [r-eu, r-us, start]"})
+    void anUntakenBranchInOneCopyDoesNotLeaveOutTheFollowerOfAll(String needs) {
+        file("region.yaml", """
+                kind: steps
+                steps:
+                - {name: check, run: x}
+                - {name: load, needs: [{job: check, when: {data: 'yes'}}], run: x}
+                - {name: log, needs: [check], run: x}
+                """);
+
+        JobDefinition sum = render("""
+                steps:
+                - {name: start, run: x}
+                - {name: 'r-${var:r}', use: region.yaml, repeat: {r: [eu, us]}}
+                - {name: sum, run: x%s}
+                """.formatted(needs)).get("p-sum");
+
+        assertThat(optionalParents(sum)).containsExactly("p-r-eu-load", "p-r-us-load");
+        assertThat(parents(sum)).contains("p-r-eu-log", "p-r-us-log");
+    }
+
+    @Test
+    void copiesAreOptionalOnlyIfTheirConditionsDifferAndTheFileDoesNotSay() {
+        Map<String, JobDefinition> jobs = render("""
+                params: {only: {default: all}}
+                steps:
+                - {name: check, run: x}
+                - {name: 'same-${var:t}', repeat: {t: [a, b]}, needs: [{job: check, when: {data: 'yes'}}], run: x}
+                - {name: after-same, run: x}
+                - {name: 'own-${var:t}', repeat: {t: [a, b]}, when: {only: [all, '${var:t}']}, run: x}
+                - {name: after-own, run: x}
+                - {name: 'below-${var:t}', repeat: {t: [a, b]}, needs: ['own-${var:t}'], run: x}
+                - {name: after-below, run: x}
+                - {name: strict, needs: [{job: 'own-*', optional: false}], run: x}
+                - {name: named, needs: [own-a, own-b], run: x}
+                """);
+
+        assertThat(optionalParents(jobs.get("p-after-own"))).containsExactly("p-own-a", "p-own-b");
+        assertThat(optionalParents(jobs.get("p-after-below"))).containsExactly("p-below-a", "p-below-b");
+        assertThat(List.of("p-after-same", "p-strict", "p-named"))
+                .allSatisfy(name -> assertThat(optionalParents(jobs.get(name))).isEmpty());
     }
 
     @Test

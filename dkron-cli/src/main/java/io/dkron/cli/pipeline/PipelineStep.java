@@ -10,8 +10,8 @@ import java.util.List;
  * @param fields with defaults and variables applied, without name and {@code needs}
  * @param needs entries of a job's {@code needs}, each with the full name of one step
  */
-record Step(String name, SourceValue fields, List<SourceValue> needs) {
-    Step {
+record PipelineStep(String name, SourceValue fields, List<SourceValue> needs) {
+    PipelineStep {
         needs = List.copyOf(needs);
     }
 
@@ -20,10 +20,10 @@ record Step(String name, SourceValue fields, List<SourceValue> needs) {
     }
 
     List<String> parents() {
-        return needs.stream().map(Step::parent).toList();
+        return needs.stream().map(PipelineStep::parent).toList();
     }
 
-    Step after(List<SourceValue> parents) {
-        return new Step(name, fields, parents);
+    PipelineStep after(List<SourceValue> parents) {
+        return new PipelineStep(name, fields, parents);
     }
 }
