@@ -39,6 +39,11 @@ public final class JobNeed {
         return job;
     }
 
+    /** Those of {@code on}, {@code when} and {@code optional} that are set. */
+    public JsonMap fields() {
+        return keys;
+    }
+
     JsonMap toJson(String app) {
         return keys.with("job", app + "-" + job);
     }

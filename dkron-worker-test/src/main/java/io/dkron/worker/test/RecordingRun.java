@@ -3,6 +3,7 @@ package io.dkron.worker.test;
 import io.dkron.client.TaskRequest;
 import io.dkron.worker.JobRun;
 import io.dkron.worker.internal.PlannedRun;
+import io.dkron.worker.internal.StepEnd;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -75,13 +76,25 @@ final class RecordingRun implements JobRun {
 
     @Override
     public Map<String, String> parentResult(String parent) {
-        return input.parentResults().getOrDefault(parent, Map.of());
+        return Optional.ofNullable(input.parents().get(parent))
+                .map(StepEnd::result)
+                .orElse(Map.of());
     }
 
-    /** Only successes start followers here. */
     @Override
     public Optional<String> parentState(String parent) {
-        return input.parentResults().containsKey(parent) ? Optional.of("success") : Optional.empty();
+        return Optional.ofNullable(input.parents().get(parent))
+                .map(end -> end.state().text());
+    }
+
+    @Override
+    public Optional<String> chainRun() {
+        return input.chainRun();
+    }
+
+    @Override
+    public Optional<Instant> previousScheduledAt() {
+        return input.chain().previous().get();
     }
 
     @Override

@@ -20,8 +20,9 @@ import java.util.stream.Stream;
  * Runs jobs on the test's thread, at the instants at which a server would. Not thread-safe.
  *
  * <p>It applies schedule, time zone, start and end, {@code disabled}, retries, default and inherited parameters, and {@linkplain
- * JobDeclaration#parents parents}. Methods and the pauses between attempts take no time on the clock. Other fields, such as
- * calendars, timeouts and {@code needs}, have no effect.
+ * JobDeclaration#parents parents} with their conditions. A follower whose condition names a key that its parent's result lacks gets
+ * a failed attempt. Methods and the pauses between attempts take no time on the clock. Other fields, such as calendars and
+ * timeouts, have no effect.
  *
  * <p>It also runs the tasks of {@link #tasks}, and of the {@link DkronTasks} that Spring and CDI inject with {@code
  * dkron.enabled=false}. They run when the clock is advanced, if only by zero. A retry waits only for a time that its method asks for.
@@ -118,10 +119,20 @@ public final class TestWorker {
             attempt = attempt(run.declaration().name(), new RecordingRun(run, ++number));
             attempts.add(attempt);
         } while (!attempt.isSuccess() && hint(attempt).allowed() && run.retriesAfter(number));
-        planner.follow(
-                run,
-                Optional.of(attempt).filter(Attempt::isSuccess).map(Attempt::result),
-                follower -> execute(follower, attempts));
+        planner.follow(run, run.end(attempt.isSuccess(), attempt.result()), new RunPlanner.FollowerListener() {
+            @Override
+            public void start(PlannedRun follower) {
+                execute(follower, attempts);
+            }
+
+            @Override
+            public void fail(PlannedRun follower, String reason) {
+                attempts.add(new Attempt(
+                        follower.declaration().name(),
+                        new RecordingRun(follower, 1),
+                        Optional.of(new IllegalStateException(reason))));
+            }
+        });
     }
 
     private Attempt attempt(String name, RecordingRun run) {

@@ -17,6 +17,9 @@ import java.util.Optional;
 
 /** When a job is due, by the server's own rules: the build copies them into this jar, under another package. */
 final class JobTimes {
+    /** Two leap days can be eight years apart. */
+    private static final Duration LOOK_BACK = Duration.ofDays(9 * 365);
+
     private final Schedule schedule;
     private final ZoneId zone;
     private final Instant anchor;
@@ -54,6 +57,24 @@ final class JobTimes {
 
     LocalDate dateOf(Instant at) {
         return LocalDate.ofInstant(at, zone);
+    }
+
+    /** The last instant of a fixed schedule before this time. Bisects, since a schedule can only look ahead. */
+    Optional<Instant> previous(Instant at) {
+        Optional<Instant> found = Optional.empty();
+        Instant from = at.minus(LOOK_BACK);
+        Instant until = at;
+        while (pauseAfterRun().isEmpty() && Duration.between(from, until).toMillis() > 1) {
+            Instant middle = from.plus(Duration.between(from, until).dividedBy(2));
+            Optional<Instant> next = schedule.next(middle, zone, anchor).filter(at::isAfter);
+            if (next.isPresent()) {
+                found = next;
+                from = middle;
+            } else {
+                until = middle;
+            }
+        }
+        return found;
     }
 
     Optional<Instant> next(Instant after) {

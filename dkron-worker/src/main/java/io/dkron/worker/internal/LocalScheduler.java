@@ -41,6 +41,8 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
             "retry_max_delay",
             "retry_backoff",
             "params",
+            "when",
+            "allow_failure",
             "tasks",
             "displayname",
             "description",
@@ -115,9 +117,6 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
             ignored.removeAll(SUPPORTED);
             if (!job.pools().isEmpty()) {
                 ignored.add("pools");
-            }
-            if (!job.needs().isEmpty()) {
-                ignored.add("needs");
             }
             job.fields().object("tasks").asMap().keySet().stream()
                     .filter(key -> !key.equals("parallel"))
@@ -216,6 +215,9 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
     private void skip(PendingRun run) {
         pending.remove(run);
         LOG.log(Level.INFO, "overlapping run skipped job=" + run.plan.job() + " scheduled=" + run.plan.scheduledAt());
+        if (!run.plan.parents().isEmpty()) { // a first job that is skipped begins no chain run
+            planner.follow(run.plan, StepEnd.of(StepEnd.State.SKIPPED), new FollowerAdmitter());
+        }
     }
 
     private List<Map<String, String>> offers(long slots) {
@@ -248,9 +250,11 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
 
     private JsonMap grant(PendingRun run) {
         Map<String, Object> upstream = new HashMap<>();
-        run.plan.parentResults().forEach((parent, result) -> upstream.put(app + "-" + parent, result));
         Map<String, Object> states = new HashMap<>();
-        upstream.keySet().forEach(parent -> states.put(parent, "success")); // nothing else starts followers here
+        run.plan.parents().forEach((parent, end) -> {
+            upstream.put(app + "-" + parent, end.result());
+            states.put(app + "-" + parent, end.state().text());
+        });
         JsonMap grant = JsonMap.of(Map.of(
                         "id", run.id(),
                         "method", run.plan.declaration().name(),
@@ -263,6 +267,10 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
                         "params", run.plan.params(),
                         "upstream", upstream))
                 .with("parent_states", states)
+                .with("chain_run", run.plan.chainRun().orElse(null))
+                .with(
+                        "previous_scheduled_at",
+                        run.plan.chain().previous().get().map(Instant::toString).orElse(null))
                 .with("last_attempt", !run.plan.retriesAfter(run.attempt));
         return run.plan
                 .task()
@@ -317,10 +325,21 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
         }
         planner.ended(run.plan);
         pending.remove(run);
-        planner.follow(
-                run.plan,
-                state.equals("success") ? Optional.of(result) : Optional.empty(),
-                next -> admit(new PendingRun(next)));
+        if (!state.equals("cancelled")) { // as on a server, that ends the chain run
+            planner.follow(run.plan, run.plan.end(state.equals("success"), result), new FollowerAdmitter());
+        }
+    }
+
+    private final class FollowerAdmitter implements RunPlanner.FollowerListener {
+        @Override
+        public void start(PlannedRun run) {
+            admit(new PendingRun(run));
+        }
+
+        @Override
+        public void fail(PlannedRun run, String reason) {
+            LOG.log(Level.WARNING, "run failed without a start job=" + run.job() + ": " + reason);
+        }
     }
 
     @Override

@@ -13,23 +13,37 @@ import java.util.Optional;
  * What all attempts of a run share.
  *
  * @param job its full name
- * @param parentResults by the parents' declared names
- * @param root the first run of the pipeline, unless it is this one
+ * @param parents by their declared names
  * @param task present if it is the run of a task
  */
 public record PlannedRun(
         JobDeclaration declaration,
         String job,
         String id,
-        Instant scheduledAt,
         LocalDate scheduledDate,
         Map<String, String> params,
-        Map<String, Map<String, String>> parentResults,
-        Optional<PlannedRun> root,
+        Map<String, StepEnd> parents,
+        LocalChainRun chain,
         Optional<TaskRequest> task) {
     private static final Duration TASK_RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
     private static final double RETRY_BACKOFF = 2;
+
+    public Instant scheduledAt() {
+        return chain.at();
+    }
+
+    /** Empty if its job is in no pipeline. */
+    public Optional<String> chainRun() {
+        return Optional.of(chain.id()).filter(id -> !id.isEmpty());
+    }
+
+    /** How it counts once its last attempt has ended by itself. */
+    public StepEnd end(boolean success, Map<String, String> result) {
+        StepEnd.State failure =
+                declaration.fields().isTrue("allow_failure") ? StepEnd.State.TOLERATED : StepEnd.State.FAILED;
+        return new StepEnd(success ? StepEnd.State.SUCCESS : failure, result);
+    }
 
     /** Whether the failure of this attempt is followed by another. */
     public boolean retriesAfter(int attempt) {

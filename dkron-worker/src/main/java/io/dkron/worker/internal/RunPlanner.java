@@ -3,6 +3,8 @@ package io.dkron.worker.internal;
 import io.dkron.client.JsonMap;
 import io.dkron.client.TaskRequest;
 import io.dkron.worker.JobDeclaration;
+import io.dkron.worker.JobNeed;
+import io.dkron.worker.internal.StepEnd.State;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -10,23 +12,35 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /** Decides without a server which runs are due, which follow them, and with what input. Runs nothing. Not thread-safe. */
 public final class RunPlanner {
+    /** Gets what follows from the end of a run. */
+    public interface FollowerListener {
+        void start(PlannedRun run);
+
+        /** The run fails without a start. Its own followers come next. */
+        void fail(PlannedRun run, String reason);
+    }
+
     private final String app;
     private final Clock clock;
     private final Map<String, JobDeclaration> jobs = new LinkedHashMap<>();
     private final Map<String, JobTimes> times = new HashMap<>();
     private final Map<String, Instant> due = new TreeMap<>();
 
-    /** For each job, the results of the parents that have succeeded since it last ran. */
-    private final Map<String, Map<String, Map<String, String>>> arrived = new HashMap<>();
+    /** For each job, its direct and indirect parents. */
+    private final Map<String, Set<String>> ancestors = new HashMap<>();
+
+    /** For each job, the newest ends of its parents since it last ran. They stand in for parents outside a chain run. */
+    private final Map<String, Map<String, StepEnd>> arrived = new HashMap<>();
 
     private long nextId;
 
@@ -45,16 +59,25 @@ public final class RunPlanner {
                 times.get(job.name()).next(clock.instant()).ifPresent(first -> due.put(job.name(), first));
             }
         }
-        jobs.values().forEach(job -> refuseCycle(job, List.of()));
+        jobs.values().forEach(job -> ancestorsOf(job.name(), List.of()));
     }
 
-    private void refuseCycle(JobDeclaration job, List<String> followers) {
-        if (followers.contains(job.name())) {
+    private Set<String> ancestorsOf(String name, List<String> followers) {
+        if (followers.contains(name)) {
             throw new IllegalArgumentException("these jobs run after each other in a cycle: " + followers);
         }
-        List<String> path = new ArrayList<>(followers);
-        path.add(job.name());
-        job.parents().forEach(parent -> refuseCycle(jobs.get(parent), path));
+        if (!ancestors.containsKey(name)) {
+            List<String> path = new ArrayList<>(followers);
+            path.add(name);
+            Set<String> all = new HashSet<>(parentsOf(jobs.get(name)));
+            parentsOf(jobs.get(name)).forEach(parent -> all.addAll(ancestorsOf(parent, path)));
+            ancestors.put(name, all);
+        }
+        return ancestors.get(name);
+    }
+
+    private static List<String> parentsOf(JobDeclaration job) {
+        return FollowerRule.needsOf(job).stream().map(JobNeed::job).toList();
     }
 
     public Optional<Instant> nextDue() {
@@ -105,54 +128,93 @@ public final class RunPlanner {
     }
 
     private PlannedRun root(JobDeclaration job, Instant at, Map<String, String> params, Optional<TaskRequest> task) {
-        Map<String, String> values = values(job, params);
-        return new PlannedRun(
-                job,
-                app + "-" + job.name(),
-                String.valueOf(nextId++),
+        String name = job.name();
+        String id = String.valueOf(nextId++);
+        boolean hasFollowers = task.isEmpty() && ancestors.values().stream().anyMatch(above -> above.contains(name));
+        LocalChainRun chain = new LocalChainRun(
+                hasFollowers ? id : "",
+                name,
                 at,
-                times.get(job.name()).dateOf(at),
-                values,
-                Map.of(),
-                Optional.empty(),
-                task);
+                times.get(name).dateOf(at),
+                () -> task.isEmpty() ? times.get(name).previous(at) : Optional.empty(),
+                values(job, params),
+                new HashMap<>());
+        return new PlannedRun(job, app + "-" + name, id, chain.date(), chain.params(), Map.of(), chain, task);
     }
 
-    /**
-     * Passes on the runs that follow the last attempt of this one.
-     *
-     * @param result empty unless it succeeded
-     */
-    public void follow(PlannedRun parent, Optional<Map<String, String>> result, Consumer<PlannedRun> start) {
-        String name = parent.declaration().name();
+    /** Passes on what follows the last attempt of this run. */
+    public void follow(PlannedRun parent, StepEnd end, FollowerListener listener) {
+        follow(parent.chain(), parent.declaration().name(), end, listener);
+    }
+
+    private void follow(LocalChainRun chain, String parent, StepEnd end, FollowerListener listener) {
+        chain.ends().put(parent, end);
+        // All are collected first: a listener may run a follower at once, whose end can complete a join below.
+        Map<JobDeclaration, Map<String, StepEnd>> ready = new LinkedHashMap<>();
         for (JobDeclaration job : jobs.values()) {
-            if (job.parents().contains(name) && !job.fields().isTrue("disabled")) {
-                Map<String, Map<String, String>> results = arrived.computeIfAbsent(job.name(), key -> new HashMap<>());
-                results.compute(name, (key, old) -> result.orElse(null));
-                if (results.keySet().containsAll(job.parents())) {
-                    start.accept(follower(job, parent.root().orElse(parent)));
-                }
+            if (parentsOf(job).contains(parent)) {
+                arrived.computeIfAbsent(job.name(), key -> new HashMap<>()).put(parent, end);
+                endsFor(job, chain).ifPresent(ends -> ready.put(job, ends));
             }
         }
+        ready.forEach((job, ends) -> judge(job, chain, ends, listener)
+                .ifPresent(state -> follow(chain, job.name(), StepEnd.of(state), listener)));
     }
 
-    private PlannedRun follower(JobDeclaration job, PlannedRun root) {
-        Map<String, String> inherited = new HashMap<>(root.params());
+    /** Empty until all parents have ended. */
+    private Optional<Map<String, StepEnd>> endsFor(JobDeclaration job, LocalChainRun chain) {
+        Map<String, StepEnd> ends = new HashMap<>();
+        for (String parent : parentsOf(job)) {
+            boolean takesPart =
+                    parent.equals(chain.root()) || ancestors.get(parent).contains(chain.root());
+            StepEnd end = (takesPart ? chain.ends() : arrived.get(job.name())).get(parent);
+            if (end == null) {
+                return Optional.empty();
+            }
+            ends.put(parent, end);
+        }
+        return Optional.of(ends);
+    }
+
+    /** @return the state of the step; empty if it starts */
+    private Optional<State> judge(
+            JobDeclaration job, LocalChainRun chain, Map<String, StepEnd> ends, FollowerListener listener) {
+        FollowerRule rule = new FollowerRule(job, ends);
+        Optional<State> blocked = rule.blocked()
+                .or(() -> job.fields().isTrue("disabled") ? Optional.of(State.SKIPPED) : Optional.empty());
+        if (blocked.isPresent()) {
+            return blocked;
+        }
+        arrived.remove(job.name());
+        PlannedRun run = follower(job, chain, ends);
+        Optional<String> missingKey = rule.missingKey();
+        if (missingKey.isPresent()) {
+            listener.fail(run, missingKey.get());
+            return Optional.of(State.FAILED);
+        }
+        if (!rule.isNeeded(run.params())) {
+            return Optional.of(State.NOT_NEEDED);
+        }
+        listener.start(run);
+        return Optional.empty();
+    }
+
+    private PlannedRun follower(JobDeclaration job, LocalChainRun chain, Map<String, StepEnd> parents) {
+        Map<String, String> inherited = new HashMap<>(chain.params());
         inherited
                 .keySet()
                 .removeIf(name -> !job.fields().object("params").object(name).isTrue("inherit"));
         LocalDate date = job.fields().string("timezone").orElse("").isBlank()
-                ? root.scheduledDate()
-                : times.get(job.name()).dateOf(root.scheduledAt());
+                ? chain.date()
+                : times.get(job.name()).dateOf(chain.at());
         return new PlannedRun(
                 job,
                 app + "-" + job.name(),
                 String.valueOf(nextId++),
-                root.scheduledAt(),
                 date,
                 values(job, inherited),
-                arrived.remove(job.name()),
-                Optional.of(root),
+                parents,
+                chain,
                 Optional.empty());
     }
 
