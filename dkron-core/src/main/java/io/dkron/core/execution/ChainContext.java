@@ -1,11 +1,15 @@
 package io.dkron.core.execution;
 
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
+import io.dkron.core.time.GoDuration;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * Where a run stands in its schedule and its chain run. It is fixed when the run is accepted.
@@ -17,6 +21,9 @@ import java.util.SortedMap;
 public record ChainContext(Optional<Instant> previous, SortedMap<String, String> parents, Optional<Instant> deadline) {
     public static final ChainContext NONE =
             new ChainContext(Optional.empty(), Collections.emptySortedMap(), Optional.empty());
+
+    /** The leader stops a run at its deadline. Its node or worker does so this much later, in case no leader can. */
+    private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(10);
 
     public ChainContext {
         parents = RunInput.copyOf(parents);
@@ -36,6 +43,15 @@ public record ChainContext(Optional<Instant> previous, SortedMap<String, String>
 
     public boolean hasExpired(Instant now) {
         return deadline.isPresent() && !now.isBefore(deadline.get());
+    }
+
+    /** After what time a node or worker stops an attempt that starts now; empty for no limit. */
+    public Optional<Duration> timeLimit(JobDefinition job, Instant now) {
+        Optional<Duration> timeout =
+                GoDuration.parse(job.timeout()).filter(limit -> limit.compareTo(Duration.ZERO) > 0);
+        Optional<Duration> left = deadline.map(end -> DEADLINE_MARGIN.plusSeconds(
+                Math.max(0, Duration.between(now, end).toSeconds())));
+        return Stream.concat(timeout.stream(), left.stream()).min(Duration::compareTo);
     }
 
     @Override

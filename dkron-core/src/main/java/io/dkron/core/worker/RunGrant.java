@@ -4,18 +4,19 @@ import io.dkron.core.execution.ChainContext;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.RunVariables;
 import io.dkron.core.job.JobDefinition;
-import io.dkron.core.time.GoDuration;
 import io.dkron.core.time.Rfc3339;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /**
  * A run that a worker has claimed, with what it needs to start it.
  *
  * @param zone of the job's schedule
+ * @param timeLimit after which the worker stops it
  */
 public record RunGrant(
         String id,
@@ -23,7 +24,8 @@ public record RunGrant(
         Execution execution,
         JobDefinition job,
         ZoneId zone,
-        SortedMap<String, String> params) {
+        SortedMap<String, String> params,
+        Optional<Duration> timeLimit) {
 
     Map<String, Object> toJson() {
         Map<String, Object> grant =
@@ -69,10 +71,7 @@ public record RunGrant(
     }
 
     private long timeoutMillis() {
-        return GoDuration.parse(job.timeout())
-                .filter(limit -> limit.compareTo(Duration.ZERO) > 0)
-                .map(limit -> Math.max(1, limit.toMillis()))
-                .orElse(0L);
+        return timeLimit.map(limit -> Math.max(1, limit.toMillis())).orElse(0L);
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Offers, claims and reports (protocol P34). */
@@ -130,6 +131,16 @@ class WorkerRunsTest {
         assertThat(log.get(JobFields.WHEN).allowed()).containsOnlyKeys("dry");
         assertThat(log.get(JobFields.ALLOW_FAILURE)).isTrue();
         assertThat(log.get(JobFields.CHAIN_TIMEOUT)).isEqualTo("24h");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'',70000", "30s,30000", "1h,70000"})
+    void aWorkerGetsATimeoutThatEnforcesTheDeadlineWithoutALeader(String timeout, String millis) {
+        a.register("1", "{'name':'mail','chain_timeout':'1m','timeout':'" + timeout + "'}");
+        bench.run(JOB);
+
+        assertThat(a.claim("1", a.offers(a.poll(1)).get(0)).get(0).get("timeout_ms"))
+                .hasToString(millis);
     }
 
     @Test

@@ -19,15 +19,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Makes the order for an execution. */
 final class Orders {
     /** Many web servers refuse a request with more than 8 KiB of headers. */
     private static final int MAX_PARENT_HEADERS = 1_000;
-
-    /** The leader stops a run at its deadline. Its node does so this much later, in case no leader can. */
-    private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(10);
 
     private Orders() {}
 
@@ -73,17 +69,7 @@ final class Orders {
             JobDefinition job,
             Instant now,
             Instant deadline) {
-        Optional<Duration> left = execution
-                .input()
-                .context()
-                .deadline()
-                .map(end -> Duration.ofSeconds(
-                                Math.max(0, Duration.between(now, end).toSeconds()))
-                        .plus(DEADLINE_MARGIN));
-        Optional<Duration> timeout = Stream.concat(
-                        GoDuration.parse(job.timeout()).filter(d -> !d.isNegative() && !d.isZero()).stream(),
-                        left.stream())
-                .min(Duration::compareTo);
+        Optional<Duration> timeout = execution.input().context().timeLimit(job, now);
         return new RunOrder(
                 execution.id(),
                 execution.key(),

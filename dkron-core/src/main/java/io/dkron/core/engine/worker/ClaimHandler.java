@@ -99,6 +99,7 @@ final class ClaimHandler {
                 execution,
                 entry.definition(),
                 entry.timetable().zone(),
-                params.match(values -> values, problems -> execution.input().params())));
+                params.match(values -> values, problems -> execution.input().params()),
+                execution.input().context().timeLimit(entry.definition(), now)));
     }
 }
