@@ -518,10 +518,13 @@ class Editor extends Page {
     // ------------------------------------------------------------------ concurrent changes
 
     #readAgain(job, etag) {
-        if (this.name === null || etag === this.etag || this.#saving) {
+        if (this.name === null || this.#saving) {
             return;
         }
         const theirs = definitionOf(job);
+        if (etag === this.etag && sameJob(theirs, this.before)) { // a job that was created again can have the same ETag
+            return;
+        }
         if (!this.#dirty() || sameJob(theirs, this.draft.job)) {
             this.#take(theirs, etag);
             if (!sameJob(theirs, this.before)) {

@@ -29,6 +29,7 @@ import javax.net.ssl.SSLContext;
  */
 public final class DkronClient {
     private static final String JOB = "/v1/jobs/{job}";
+    private static final String JOB_UID = "Dkron-Job-Uid";
     private static final String EXECUTION = JOB + "/executions/{id}";
     private static final String TASK = JOB + "/tasks/{key}";
 
@@ -65,7 +66,7 @@ public final class DkronClient {
     /** @param filter parameters of {@code GET /v1/jobs}, such as {@code status} or {@code metadata[team]} */
     public List<Job> jobs(Map<String, String> filter) {
         return send(filtered(ApiRequest.of("GET", "/v1/jobs"), filter)).objects().stream()
-                .map(fields -> new Job(fields, Optional.empty()))
+                .map(Job::new)
                 .toList();
     }
 
@@ -281,7 +282,8 @@ public final class DkronClient {
     }
 
     private static ApiRequest ifUnchanged(ApiRequest request, Job job) {
-        return job.etag().map(etag -> request.withHeader("If-Match", etag)).orElse(request);
+        ApiRequest same = job.uid().map(uid -> request.withHeader(JOB_UID, uid)).orElse(request);
+        return job.etag().map(etag -> same.withHeader("If-Match", etag)).orElse(same);
     }
 
     private static ApiRequest filtered(ApiRequest request, Map<String, String> filter) {
@@ -293,7 +295,7 @@ public final class DkronClient {
     }
 
     private static Job jobIn(ApiResponse response) {
-        return new Job(response.object(), response.header("ETag"));
+        return new Job(response.object(), response.header("ETag"), response.header(JOB_UID));
     }
 
     private static Task taskIn(ApiResponse response) {

@@ -13,20 +13,26 @@ import java.util.Optional;
 public final class Job {
     private final JsonMap fields;
     private final Optional<String> etag;
+    private final Optional<String> uid;
 
-    Job(JsonMap fields, Optional<String> etag) {
+    Job(JsonMap fields) {
+        this(fields, Optional.empty(), Optional.empty());
+    }
+
+    Job(JsonMap fields, Optional<String> etag, Optional<String> uid) {
         this.fields = fields;
         this.etag = etag;
+        this.uid = uid;
     }
 
     /** A new job with nothing but a name. */
     public static Job named(String name) {
-        return new Job(JsonMap.of(Map.of("name", name)), Optional.empty());
+        return new Job(JsonMap.of(Map.of("name", name)));
     }
 
     /** A copy with a field of the API set to a value of {@link JsonMap#of}; {@code null} restores the default. */
     public Job with(String field, Object value) {
-        return new Job(fields.with(field, value), etag);
+        return new Job(fields.with(field, value), etag, uid);
     }
 
     public Job withSchedule(String schedule) {
@@ -85,6 +91,11 @@ public final class Job {
     /** The revision that was read, which {@link DkronClient#save} sends as {@code If-Match}. Jobs of a list have none. */
     public Optional<String> etag() {
         return etag;
+    }
+
+    /** Tells it from a job that has its name and revision later. */
+    Optional<String> uid() {
+        return uid;
     }
 
     /** All fields, by their names in the API. */

@@ -156,11 +156,12 @@ class DkronClientTest {
 
     @Test
     void aSaveKeepsUnknownFieldsAndAsksForTheRevisionThatWasRead() {
-        first.then(200, "{\"name\":\"a\",\"later\":{\"x\":[1]}}", "ETag", "\"7\"");
+        first.then(200, "{\"name\":\"a\",\"later\":{\"x\":[1]}}", "ETag", "\"7\"", "Dkron-Job-Uid", "u1");
 
         client.save(client.job("a").orElseThrow().withDisabled(true));
 
         assertThat(first.headers("If-Match")).containsExactly(null, "\"7\"");
+        assertThat(first.headers("Dkron-Job-Uid")).containsExactly(null, "u1");
         assertThat(first.seen.get(1).body()).isEqualTo("{\"name\":\"a\",\"later\":{\"x\":[1]},\"disabled\":true}");
     }
 

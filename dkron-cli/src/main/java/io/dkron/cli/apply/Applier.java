@@ -70,7 +70,7 @@ public final class Applier {
         Call put = Call.put(
                 Call.job(first.name(), ""),
                 StartFields.without(first.wanted().orElseThrow().source()));
-        return first.at(api.ask(guarded(put, first)).header("ETag"));
+        return first.at(JobVersion.of(api.ask(guarded(put, first))));
     }
 
     private void start(Change first, Consumer<String> warnings) {
@@ -171,8 +171,8 @@ public final class Applier {
     }
 
     private static Call guarded(Call call, Change change) {
-        return change.etag()
-                .map(etag -> call.with("If-Match", etag))
+        return change.version()
+                .map(version -> version.guard(call))
                 .orElse(change.kind() == Change.Kind.CREATE ? call.with("If-None-Match", "*") : call);
     }
 

@@ -13,10 +13,10 @@ import java.util.Optional;
  * @param kind what to do
  * @param wanted the job in the files; empty for a deletion
  * @param stored the job on the server; empty if there is none
- * @param etag the revision that was compared; empty if there is none
+ * @param version of the stored job; empty if there is none
  */
 public record Change(
-        String name, Kind kind, Optional<Checked> wanted, Optional<Definition> stored, Optional<String> etag) {
+        String name, Kind kind, Optional<Checked> wanted, Optional<Definition> stored, Optional<JobVersion> version) {
     private static final String DISABLED = "disabled";
 
     /** The kinds of change, with the words that are printed. */
@@ -42,10 +42,10 @@ public record Change(
         Objects.requireNonNull(kind, "kind");
     }
 
-    static Change save(Checked wanted, Optional<Definition> stored, Optional<String> etag) {
+    static Change save(Checked wanted, Optional<Definition> stored, Optional<JobVersion> version) {
         Kind kind = stored.map(now -> now.equals(wanted.definition()) ? Kind.KEEP : Kind.UPDATE)
                 .orElse(Kind.CREATE);
-        return new Change(wanted.source().name(), kind, Optional.of(wanted), stored, etag);
+        return new Change(wanted.source().name(), kind, Optional.of(wanted), stored, version);
     }
 
     /** Whether it enables a job that is disabled on the server. */
@@ -72,7 +72,7 @@ public record Change(
                 job.schedule(),
                 job.zone(),
                 job.warnings());
-        return save(disabled, stored, etag);
+        return save(disabled, stored, version);
     }
 
     /** The pipeline whose step it saves or deletes. */
@@ -80,16 +80,16 @@ public record Change(
         return wanted.isPresent() ? wanted.get().source().pipeline() : stored.flatMap(Definition::pipeline);
     }
 
-    /** The same change, for a job that has this revision by now. */
-    Change at(Optional<String> revision) {
-        return new Change(name, kind, wanted, stored, revision);
+    /** The same change, for a job that has this version by now. */
+    Change at(Optional<JobVersion> newer) {
+        return new Change(name, kind, wanted, stored, newer);
     }
 
     List<String> storedParents() {
         return stored.map(job -> JobParents.names(job.brief())).orElse(List.of());
     }
 
-    static Change delete(String name, Definition stored, Optional<String> etag) {
-        return new Change(name, Kind.DELETE, Optional.empty(), Optional.of(stored), etag);
+    static Change delete(String name, Definition stored, Optional<JobVersion> version) {
+        return new Change(name, Kind.DELETE, Optional.empty(), Optional.of(stored), version);
     }
 }

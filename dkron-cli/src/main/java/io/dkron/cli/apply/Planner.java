@@ -25,12 +25,13 @@ public final class Planner {
     private final Map<String, Optional<Stored>> read = new HashMap<>();
 
     /** A job on the server. */
-    private record Stored(Definition definition, Optional<String> etag, List<String> parents, List<String> dependents) {
+    private record Stored(
+            Definition definition, Optional<JobVersion> version, List<String> parents, List<String> dependents) {
         static Stored of(Answer answer) {
             Map<String, Object> job = answer.object();
             return new Stored(
                     Definition.of(job),
-                    answer.header("ETag"),
+                    JobVersion.of(answer),
                     JobParents.names(job),
                     Fields.strings(job, "dependent_jobs"));
         }
@@ -56,7 +57,7 @@ public final class Planner {
         List<Change> changes = new ArrayList<>();
         for (Checked job : ordered) {
             Optional<Stored> now = stored(job.source().name());
-            changes.add(Change.save(job, now.map(Stored::definition), now.flatMap(Stored::etag)));
+            changes.add(Change.save(job, now.map(Stored::definition), now.flatMap(Stored::version)));
         }
         OwnershipChecker.check(changes);
         changes.addAll(deletions(jobs, prune, labels));
@@ -155,7 +156,7 @@ public final class Planner {
                 delete(dependent, going, placed, deletions);
             }
         }
-        stored(name).ifPresent(now -> deletions.add(Change.delete(name, now.definition(), now.etag())));
+        stored(name).ifPresent(now -> deletions.add(Change.delete(name, now.definition(), now.version())));
     }
 
     private List<String> dependents(String name) {

@@ -90,6 +90,16 @@ public final class FakeApi implements AutoCloseable {
         return this;
     }
 
+    /** As if somebody had deleted the job, and created it with another owner and as many revisions. */
+    public synchronized void recreate(String name, String owner) {
+        Job old = jobs.get(name);
+        JobState state = JobState.created("other", Instant.EPOCH)
+                .with()
+                .revision(old.state().revision())
+                .build();
+        jobs.put(name, new Job(old.definition().with().owner(owner).build(), state));
+    }
+
     public synchronized void storeCalendar(String name, String json) {
         calendars.put(name, WorkCalendar.of(name, Json.object(Json.read(json))));
     }
@@ -465,6 +475,8 @@ public final class FakeApi implements AutoCloseable {
         boolean there = jobs.containsKey(job);
         boolean wrong = match != null
                 && (!there || !match.equals("\"" + jobs.get(job).state().revision() + "\""));
+        String uid = headers.get("Dkron-Job-Uid");
+        wrong |= uid != null && (!there || !uid.equals(jobs.get(job).state().uid()));
         return wrong || there && headers.containsKey("If-None-Match")
                 ? Optional.of(problem(412, "version-mismatch", "Job " + job + " was changed.", List.of()))
                 : Optional.empty();
@@ -480,7 +492,11 @@ public final class FakeApi implements AutoCloseable {
     private Reply shown(int status, Job job) {
         return new Reply(
                 status,
-                Map.of("ETag", "\"" + job.state().revision() + "\""),
+                Map.of(
+                        "ETag",
+                        "\"" + job.state().revision() + "\"",
+                        "Dkron-Job-Uid",
+                        job.state().uid()),
                 "application/json",
                 Json.write(object(job)));
     }

@@ -81,6 +81,17 @@ class ApplyPipelineTest extends CommandTest {
     }
 
     @Test
+    void aStepThatIsDeletedAndCreatedAgainMeanwhileIsNotOverwritten() {
+        dkron("apply", "-f", pipeline("p", "a", "b")).ends(0);
+        server.beforeNextSave(() -> server.recreate("p-b", "other"));
+
+        assertThat(dkron("apply", "-f", pipeline("p", "a", "c", "b")).ends(1).err())
+                .contains("job p-b: somebody else changed it");
+
+        assertThat(server.job("p-b").owner()).isEqualTo("other");
+    }
+
+    @Test
     void aJobFileNeitherTakesOverAStepNorMakesOne() {
         dkron("apply", "-f", pipeline("p", "a")).ends(0);
         String claim = "schedule: '@daily'\nmetadata: {dkron_pipeline: p}";

@@ -109,7 +109,7 @@ public final class EngineSamples {
                         REQUEST,
                         JobDefinition.named("a").build(),
                         List.of(new Problem("name", "bad")),
-                        Condition.revision(7),
+                        Condition.revision(7).withUid(Optional.of("uid")),
                         false,
                         true),
                 new Event.Delete(NOW, REQUEST, JOB, Condition.ABSENT, true),

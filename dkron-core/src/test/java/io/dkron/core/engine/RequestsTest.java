@@ -159,6 +159,24 @@ class RequestsTest {
     }
 
     @Test
+    void aConditionOnTheUidRefusesAJobThatWasCreatedAgain() {
+        bench.save(Bench.manual("a"));
+        Condition first =
+                Condition.revision(1).withUid(Optional.of(bench.job("a").state().uid()));
+        bench.step(new Event.Delete(bench.now, bench.request(), new JobName("a"), first, false));
+        Request gone = bench.request();
+        bench.step(save(gone, Bench.manual("a"), Condition.NONE.withUid(first.uid()), false));
+        bench.save(Bench.manual("a"));
+        Request stale = bench.request();
+
+        bench.step(save(stale, Bench.every("a", 5), first, false));
+
+        assertThat(bench.answer(gone)).isInstanceOf(Outcome.RevisionMismatch.class);
+        assertThat(bench.answer(stale)).isInstanceOf(Outcome.RevisionMismatch.class);
+        assertThat(bench.job("a").state().revision()).isEqualTo(1);
+    }
+
+    @Test
     void aDryRunStoresNothing() {
         Request request = bench.request();
         long before = bench.memory().commits();

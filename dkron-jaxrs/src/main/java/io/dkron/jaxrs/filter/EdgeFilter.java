@@ -354,7 +354,7 @@ public class EdgeFilter implements Filter {
                 "Access-Control-Expose-Headers",
                 "X-Total-Count, X-Whom, Location, ETag, Link, Warning, Dkron-Execution-Group, Idempotent-Replayed,"
                         + " Dkron-Applied, Dkron-Queue-Id, Dkron-Drop-Reason, Dkron-Queued-Count, Dkron-Dequeued-Count,"
-                        + " Dkron-Backfill-Count, Dkron-Stopped-Backfill-Count");
+                        + " Dkron-Backfill-Count, Dkron-Stopped-Backfill-Count, Dkron-Job-Uid");
     }
 
     private static void preflight(HttpServletResponse response) {
@@ -362,6 +362,7 @@ public class EdgeFilter implements Filter {
         response.setHeader(
                 "Access-Control-Allow-Headers",
                 "Content-Type, Accept, Authorization, If-Match, If-None-Match, Idempotency-Key, Dkron-Key-Retention, Prefer, "
+                        + "Dkron-Job-Uid, "
                         + COMPAT);
         response.setHeader("Access-Control-Max-Age", "600");
         response.setStatus(HttpServletResponse.SC_NO_CONTENT);

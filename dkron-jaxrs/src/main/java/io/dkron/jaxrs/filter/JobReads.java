@@ -38,6 +38,7 @@ final class JobReads {
         byte[] json = job.get().json(call.dialect());
         response.setHeader("Content-Type", TYPE);
         response.setHeader("ETag", Headers.etag(job.get().job().state().revision()));
+        response.setHeader(Headers.JOB_UID, job.get().job().state().uid());
         response.setHeader("Cache-Control", "no-cache");
         response.setContentLength(json.length);
         response.getOutputStream().write(json);

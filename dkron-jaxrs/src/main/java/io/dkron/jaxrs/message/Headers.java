@@ -23,6 +23,9 @@ public final class Headers {
 
     private Headers() {}
 
+    /** In a response it tells the job from others that had its name. In a request it is a precondition. */
+    public static final String JOB_UID = "Dkron-Job-Uid";
+
     /** {@code /v1/jobs/NAME}, percent-encoded. */
     public static String location(JobName job) {
         return "/v1/jobs/" + percentEncoded(job.value(), "-._~");
@@ -92,6 +95,11 @@ public final class Headers {
         return call.header("If-Match")
                 .map(match -> match.equals("*") || match.contains(","))
                 .orElse(required);
+    }
+
+    /** As {@link #condition}, with {@value #JOB_UID}. */
+    public static Condition jobCondition(Call call, OptionalLong current, boolean required) {
+        return condition(call, current, required).withUid(call.header(JOB_UID));
     }
 
     /**

@@ -371,12 +371,14 @@ final class RequestMessages {
     private static ForwardCondition condition(Condition condition) {
         ForwardCondition.Builder message = ForwardCondition.newBuilder().setAbsent(condition.absent());
         condition.revision().ifPresent(message::setRevision);
+        condition.uid().ifPresent(message::setUid);
         return message.build();
     }
 
     private static Condition condition(ForwardCondition message) {
         return new Condition(
                 message.hasRevision() ? OptionalLong.of(message.getRevision()) : OptionalLong.empty(),
-                message.getAbsent());
+                message.getAbsent(),
+                message.hasUid() ? Optional.of(message.getUid()) : Optional.empty());
     }
 }

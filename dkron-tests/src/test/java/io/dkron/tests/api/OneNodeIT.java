@@ -404,6 +404,23 @@ class OneNodeIT {
         assertThat(stale.status()).isEqualTo(412);
         assertThat(stale.json().path("type").asText()).isEqualTo("urn:dkron:problem:version-mismatch");
         assertThat(api.job("etag").path("owner").asText()).isEqualTo("a");
+
+        String uid = created.header("Dkron-Job-Uid").orElseThrow();
+        assertThat(api.get("/v1/jobs/etag").header("Dkron-Job-Uid")).hasValue(uid);
+        api.delete("/v1/jobs/etag");
+        String other = Api.base("etag").toString();
+        Answer again = api.post("/v1/jobs", other);
+        assertThat(again.header("ETag")).hasValue(revision);
+        assertThat(api.post("/v1/jobs", other, "If-Match", revision, "Dkron-Job-Uid", uid)
+                        .status())
+                .isEqualTo(412);
+        assertThat(api.post(
+                                "/v1/jobs",
+                                other,
+                                "Dkron-Job-Uid",
+                                again.header("Dkron-Job-Uid").orElseThrow())
+                        .status())
+                .isEqualTo(201);
     }
 
     @ParameterizedTest

@@ -87,13 +87,9 @@ public final class Saving {
     /** Why a job of this name cannot be changed under the condition; empty if it can. */
     public Optional<Outcome> refuse(JobName name, Condition condition) {
         Optional<Job> stored = jobs.find(name).map(JobEntry::job);
-        boolean holds = condition.absent()
-                ? stored.isEmpty()
-                : condition.revision().isEmpty()
-                        || stored.filter(j -> j.state().revision()
-                                        == condition.revision().getAsLong())
-                                .isPresent();
-        return holds ? Optional.empty() : Optional.of(new Outcome.RevisionMismatch(stored));
+        return condition.holdsFor(stored.map(Job::state))
+                ? Optional.empty()
+                : Optional.of(new Outcome.RevisionMismatch(stored));
     }
 
     /** Why this definition cannot be saved among the stored jobs; empty if it can. */

@@ -141,7 +141,7 @@ public class RevisionsResource {
                 .map(CatalogJob::job)
                 .map(job -> OptionalLong.of(job.state().revision()))
                 .orElse(OptionalLong.empty());
-        return Headers.condition(call, revision, settings.bool(Setting.REQUIRE_IF_MATCH));
+        return Headers.jobCondition(call, revision, settings.bool(Setting.REQUIRE_IF_MATCH));
     }
 
     private List<Problem> warnings(Call call, JobJson.Parsed parsed, Optional<Job> before, Job job) {

@@ -34,7 +34,8 @@ public class JobAnswers {
     /** The job as it is stored now. */
     public Response.ResponseBuilder changed(Call call, Job job, int status) {
         return call.answer(status, JobJson.write(job, dependents(call, job.name()), call.dialect()))
-                .header(ETAG, Headers.etag(job.state().revision()));
+                .header(ETAG, Headers.etag(job.state().revision()))
+                .header(Headers.JOB_UID, job.state().uid());
     }
 
     /** The job as it was before it was deleted. */

@@ -152,8 +152,12 @@ public class JobsResource {
         requireName(current.name().value(), parsed);
         // Without If-Match the patch applies to the job that was read, or not at all.
         OptionalLong revision = OptionalLong.of(current.state().revision());
-        Condition asked = Headers.condition(call, revision, settings.bool(Setting.REQUIRE_IF_MATCH));
-        Condition condition = asked.equals(Condition.NONE) ? Condition.revision(revision.getAsLong()) : asked;
+        Condition asked = Headers.jobCondition(call, revision, settings.bool(Setting.REQUIRE_IF_MATCH));
+        Condition condition = asked.revision().isPresent() || asked.absent()
+                ? asked
+                : Condition.revision(revision.getAsLong())
+                        .withUid(
+                                asked.uid().or(() -> Optional.of(current.state().uid())));
         return jobs.save(request, parsed.definition(), List.of(), condition, mode(call))
                 .thenApply(outcome -> saved(call, parsed, outcome, new Saving(200, false, Optional.of(current))));
     }
@@ -192,6 +196,7 @@ public class JobsResource {
         byte[] json = JobVisibility.of(call, jobs).json(found, call.dialect());
         return call.ok(new SituationRenderer(call, situations).addTo(json, found.job()))
                 .header("ETag", Headers.etag(found.job().state().revision()))
+                .header(Headers.JOB_UID, found.job().state().uid())
                 .header("Cache-Control", "no-cache")
                 .build();
     }
@@ -402,10 +407,10 @@ public class JobsResource {
     private CompletionStage<Condition> condition(Call call, JobName name) {
         boolean required = settings.bool(Setting.REQUIRE_IF_MATCH);
         if (!Headers.compares(call, required)) {
-            return CompletableFuture.completedStage(Headers.condition(call, OptionalLong.empty(), required));
+            return CompletableFuture.completedStage(Headers.jobCondition(call, OptionalLong.empty(), required));
         }
         return present.find(name)
-                .thenApply(found -> Headers.condition(
+                .thenApply(found -> Headers.jobCondition(
                         call,
                         found.map(job -> OptionalLong.of(job.job().state().revision()))
                                 .orElse(OptionalLong.empty()),

@@ -53,6 +53,7 @@ paths:
         - $ref: '#/components/parameters/IdInPath'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/JobUid'
         - {name: dry_run, in: query, schema: {type: string}, description: 'if present, only checks'}
         - $ref: '#/components/parameters/DkronKeyRetention'
       responses:
@@ -61,7 +62,7 @@ paths:
           content:
             application/json:
               schema: {anyOf: [{$ref: '#/components/schemas/Job'}, {$ref: '#/components/schemas/Validation'}]}
-          headers: {ETag: {schema: {type: string}}}
+          headers: {ETag: {schema: {type: string}}, Dkron-Job-Uid: {schema: {type: string}}}
         default: {$ref: '#/components/responses/Problem'}
 components:
   schemas:

@@ -94,6 +94,7 @@ paths:
         - $ref: '#/components/parameters/DryRun'
         - $ref: '#/components/parameters/Strict'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/JobUid'
         - $ref: '#/components/parameters/IfNoneMatch'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/DkronKeyRetention'
@@ -114,6 +115,7 @@ paths:
         - $ref: '#/components/parameters/DryRun'
         - $ref: '#/components/parameters/Strict'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/JobUid'
         - $ref: '#/components/parameters/IfNoneMatch'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/DkronKeyRetention'
@@ -195,7 +197,7 @@ paths:
         '200':
           description: the job
           content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}
-          headers: {ETag: {schema: {type: string}}}
+          headers: {ETag: {schema: {type: string}}, Dkron-Job-Uid: {schema: {type: string}}}
         default: {$ref: '#/components/responses/Problem'}
     put:
       operationId: putJob
@@ -208,6 +210,7 @@ paths:
         - $ref: '#/components/parameters/DryRun'
         - $ref: '#/components/parameters/Strict'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/JobUid'
         - $ref: '#/components/parameters/IfNoneMatch'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/DkronKeyRetention'
@@ -227,6 +230,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/JobInPath'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/JobUid'
         - $ref: '#/components/parameters/IfNoneMatch'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/DkronKeyRetention'
@@ -237,7 +241,7 @@ paths:
         '200':
           description: stored
           content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}
-          headers: {ETag: {schema: {type: string}}, Warning: {schema: {type: string}}}
+          headers: {ETag: {schema: {type: string}}, Dkron-Job-Uid: {schema: {type: string}}, Warning: {schema: {type: string}}}
         default: {$ref: '#/components/responses/Problem'}
     delete:
       operationId: deleteJob
@@ -249,6 +253,7 @@ paths:
         - {name: cascade, in: query, schema: {type: boolean}, description: also delete its dependents}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/JobUid'
         - $ref: '#/components/parameters/DkronKeyRetention'
       responses:
         '200':
@@ -426,12 +431,13 @@ paths:
         - $ref: '#/components/parameters/JobInPath'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/JobUid'
         - $ref: '#/components/parameters/DkronKeyRetention'
       responses:
         '200':
           description: the job
           content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}
-          headers: {ETag: {schema: {type: string}}, Location: {schema: {type: string}}}
+          headers: {ETag: {schema: {type: string}}, Dkron-Job-Uid: {schema: {type: string}}, Location: {schema: {type: string}}}
         default: {$ref: '#/components/responses/Problem'}
 
   /v1/processors:

@@ -51,6 +51,7 @@ components:
     NameInPath: {name: name, in: path, required: true, schema: {type: string}}
     End: {name: _end, in: query, description: row after the last, schema: {minimum: 0, type: integer}}
     IfMatch: {name: If-Match, in: header, description: required ETag of the job, schema: {type: string}}
+    JobUid: {name: Dkron-Job-Uid, in: header, description: required uid of the job, schema: {type: string}}
     AppInPath: {name: app, in: path, required: true, schema: {type: string}}
     Search:
       name: search
@@ -85,6 +86,7 @@ components:
       headers:
         Location: {schema: {type: string}}
         ETag: {schema: {type: string}}
+        Dkron-Job-Uid: {schema: {type: string}}
         Warning: {schema: {type: string}}
         Dkron-Execution-Group: {schema: {type: string}}
     Up:

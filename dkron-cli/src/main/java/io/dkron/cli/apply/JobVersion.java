@@ -1,0 +1,24 @@
+package io.dkron.cli.apply;
+
+import io.dkron.cli.client.Answer;
+import io.dkron.cli.client.Call;
+import java.util.Optional;
+
+/**
+ * Identifies the state of a job that a response showed.
+ *
+ * @param uid tells it from a job that has its name and revision later; empty from an older server
+ */
+record JobVersion(String etag, Optional<String> uid) {
+    private static final String UID = "Dkron-Job-Uid";
+
+    static Optional<JobVersion> of(Answer answer) {
+        return answer.header("ETag").map(etag -> new JobVersion(etag, answer.header(UID)));
+    }
+
+    /** The request, which the server then refuses if the job is in any other state. */
+    Call guard(Call change) {
+        Call guarded = change.with("If-Match", etag);
+        return uid.map(value -> guarded.with(UID, value)).orElse(guarded);
+    }
+}
