@@ -25,6 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
@@ -41,6 +43,7 @@ final class ControlPlane implements AutoCloseable {
     private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
     private final Set<String> stalled = ConcurrentHashMap.newKeySet();
     private final HttpsServer kubelet;
+    private final ExecutorService kubeletThreads = Executors.newCachedThreadPool();
     private final AtomicInteger openLogs = new AtomicInteger();
     private volatile boolean keepsLogsOpen;
 
@@ -87,6 +90,7 @@ final class ControlPlane implements AutoCloseable {
                         List.of())
                 .context()));
         kubelet.createContext("/containerLogs/batch/", this::serveLog);
+        kubelet.setExecutor(kubeletThreads); // a connection that is opened but not used blocks its thread
         kubelet.start();
         kubectl.create("""
                 {apiVersion: v1, kind: Node, metadata: {name: machine},
@@ -153,7 +157,11 @@ final class ControlPlane implements AutoCloseable {
         String[] path = exchange.getRequestURI().getPath().split("/", -1);
         String pod = path[3];
         if (unreachable.contains(pod) || unreachable.contains(pod + "/" + path[4])) {
-            exchange.close();
+            // Not by closing the connection: the API server repeats such a request on each pooled one, and may never
+            // respond.
+            try (exchange) {
+                exchange.sendResponseHeaders(500, -1);
+            }
             return;
         }
         if (exchange.getRequestURI().getQuery().contains("follow=true") && (keepsLogsOpen || stalled.remove(pod))) {
@@ -228,6 +236,7 @@ final class ControlPlane implements AutoCloseable {
     @Override
     public void close() {
         kubelet.stop(0);
+        kubeletThreads.shutdownNow();
         processes.values().forEach(process -> process.destroyForcibly().onExit().join());
     }
 }
