@@ -6,6 +6,7 @@ import { ApiError, get, request } from './api.js';
 import { bdi, el, setChildren, timeNode } from './dom.js';
 import { fact, pairs } from './facts.js';
 import { keepFocus } from './focus.js';
+import { progressNode } from './method-progress.js';
 import { prefixed } from './prefix.js';
 import { chip, statusIcon } from './status.js';
 import { TaskActions, readFailures } from './task-actions.js';
@@ -15,7 +16,7 @@ import { number, say, sayCount } from './words.js';
 /**
  * @typedef {import('./task-failures.js').Failure & {state: string, held?: boolean, due_at?: string, finished_at?: string, attempts: number,
  *     partition?: string, cancel_requested?: boolean, retriable?: boolean, successor_at?: string, asked_at?: string, execution?: string,
- *     result?: object, params?: object, payload?: string}} Task
+ *     result?: object, result_omitted?: boolean, progress?: number, message?: string, params?: object, payload?: string}} Task
  * @typedef {{state: string, cursor: string, task: string}} Place
  * @typedef {{counts: Record<string, number>, first_due_at: string|null, under_way?: string, tasks: Task[], cursor?: string}} TaskList
  * @typedef {Awaited<ReturnType<typeof readFailures>>} Failures
@@ -313,9 +314,11 @@ function lines(text) {
 function factsOf(job, task) {
     const { partition, asked_at: asked, successor_at: successor, params, payload, error, result, execution } = task;
     const ending = causeOf(task).ending;
+    const progress = progressNode({ job: job.name, progress: task.progress, message: task.message ?? '' });
     return [
         fact(say(task.finished_at ? 'tasks.ended' : 'tasks.due'), timeOf(job, task), task.cancel_requested ? el('span', { class: 'muted below' }, say('tasks.stopping')) : null),
         fact(say('tasks.attempts'), number(task.attempts)),
+        progress ? fact(say('apps.column.progress'), progress) : null,
         partition ? fact(say('tasks.partition'), bdi(partition)) : null,
         asked ? fact(say('tasks.asked'), timeNode(Date.parse(asked), job.timezone)) : null,
         successor ? fact(say('tasks.successor'), timeNode(Date.parse(successor), job.timezone)) : null,
@@ -323,6 +326,7 @@ function factsOf(job, task) {
         payload === undefined ? null : fact(say('tasks.payload'), lines(payload)),
         error || ending ? fact(say('tasks.error'), error?.startsWith(ending) ? null : bdi(ending), error ? lines(error) : null) : null,
         pairs(result).length > 0 ? fact(say('tasks.result'), pairs(result)) : null,
+        task.result_omitted ? fact(say('tasks.result'), say('tasks.result.omitted')) : null,
         execution ? fact(say(task.state === 'running' ? 'tasks.earlierExecution' : 'tasks.execution'), el('a', { href: runPage(job.name, execution) }, bdi(execution, { class: 'mono' }))) : null,
     ];
 }

@@ -18,7 +18,7 @@ function appLink(app) {
 
 /**
  * A bar and the method's message; nothing if it reported neither.
- * @param {MethodRun} run
+ * @param {Pick<MethodRun, 'job'|'progress'|'message'>} run
  */
 export function progressNode({ job, progress, message }) {
     return progress === undefined && message === '' ? null : el('span', { class: 'method-progress' },

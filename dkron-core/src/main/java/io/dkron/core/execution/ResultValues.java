@@ -23,6 +23,8 @@ public record ResultValues(SortedMap<String, String> values, String warning) {
 
     static final Pattern KEY = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,127}");
 
+    private static final String NOTE = "result: ";
+    private static final String DROPPED = "dropped: ";
     private static final String TOO_LARGE = "it is larger than " + (MAX_BYTES >> 10) + " KiB";
 
     public ResultValues {
@@ -32,7 +34,17 @@ public record ResultValues(SortedMap<String, String> values, String warning) {
 
     /** No values, for this reason. */
     public static ResultValues dropped(String reason) {
-        return new ResultValues(new TreeMap<>(), "dropped: " + reason);
+        return new ResultValues(new TreeMap<>(), DROPPED + reason);
+    }
+
+    /** The warning as one of an execution's {@code processor_errors}; empty if there is none. */
+    public Optional<String> note() {
+        return warning.isEmpty() ? Optional.empty() : Optional.of(NOTE + warning);
+    }
+
+    /** Whether this is the {@link #note} of a result that was dropped as a whole. */
+    public static boolean isNoteOfDrop(String note) {
+        return note.startsWith(NOTE + DROPPED);
     }
 
     /**

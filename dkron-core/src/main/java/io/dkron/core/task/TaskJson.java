@@ -103,7 +103,8 @@ public final class TaskJson {
                 .put("execution", result.execution())
                 .put("reason", result.termination().reasonText())
                 .put("error", result.error())
-                .put("result", result.values());
+                .put("result", result.values())
+                .put("result_omitted", result.omitted());
         result.termination().exitCode().ifPresent(code -> json.fields.put("exit_code", code));
         return json.fields;
     }
@@ -115,7 +116,8 @@ public final class TaskJson {
                 in.text("execution"),
                 Termination.parse(in.text("reason"), exitCode),
                 in.text("error"),
-                in.texts("result"));
+                in.texts("result"),
+                in.flag("result_omitted"));
     }
 
     static Map<String, Object> json(TaskPayload payload) {

@@ -1,6 +1,7 @@
 package io.dkron.core.task;
 
 import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.json.Json;
 import java.nio.charset.StandardCharsets;
@@ -13,9 +14,11 @@ import java.util.TreeMap;
  *
  * @param execution its id
  * @param error the first line of its output, which is the reason, and the end; empty after a success
- * @param values its result; empty also if that is larger than {@link #MAX_VALUES}
+ * @param values its result
+ * @param omitted it had a result that is not kept: one larger than {@link #MAX_VALUES}, or one that was dropped before
  */
-public record TaskResult(String execution, Termination termination, String error, SortedMap<String, String> values) {
+public record TaskResult(
+        String execution, Termination termination, String error, SortedMap<String, String> values, boolean omitted) {
     private static final int MAX_ERROR = 1 << 10;
     private static final int MAX_FIRST_LINE = 300;
     private static final String GAP = "\n...\n";
@@ -27,11 +30,13 @@ public record TaskResult(String execution, Termination termination, String error
 
     public static TaskResult of(Execution ended) {
         byte[] output = ended.success() ? new byte[0] : ended.output().bytes();
+        boolean fits = Json.write(ended.result()).length <= MAX_VALUES;
         return new TaskResult(
                 ended.id().toString(),
                 ended.termination(),
                 shortened(output).strip(),
-                Json.write(ended.result()).length <= MAX_VALUES ? ended.result() : new TreeMap<>());
+                fits ? ended.result() : new TreeMap<>(),
+                !fits || ended.processorErrors().stream().anyMatch(ResultValues::isNoteOfDrop));
     }
 
     private static String shortened(byte[] output) {
@@ -45,7 +50,7 @@ public record TaskResult(String execution, Termination termination, String error
 
     /** For a task whose execution is not known. */
     public static TaskResult failure(Termination.Reason reason, String error) {
-        return new TaskResult("", Termination.of(reason), error, new TreeMap<>());
+        return new TaskResult("", Termination.of(reason), error, new TreeMap<>(), false);
     }
 
     @Override

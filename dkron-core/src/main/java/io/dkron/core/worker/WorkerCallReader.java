@@ -65,6 +65,7 @@ final class WorkerCallReader {
             "reason",
             "duration_ms",
             "result",
+            "result_dropped",
             "late",
             "retry",
             "retry_at",
@@ -204,8 +205,15 @@ final class WorkerCallReader {
                 error(state, line(report.text("error", ""), MAX_ERROR)),
                 state == ExecutionState.FAILED ? Termination.of(reason(report)) : Termination.impliedBy(state),
                 millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis)),
-                ResultValues.of(report.texts("result", (key, value) -> asText(value))),
+                result(report),
                 details(report, state));
+    }
+
+    private static ResultValues result(JsonFields report) {
+        String whyDropped = line(report.text("result_dropped", ""), MAX_MESSAGE);
+        return whyDropped.isEmpty()
+                ? ResultValues.of(report.texts("result", (key, value) -> asText(value)))
+                : ResultValues.dropped(whyDropped);
     }
 
     private static Reason reason(JsonFields failure) {

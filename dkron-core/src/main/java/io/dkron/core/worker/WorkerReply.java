@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 
 /** The responses to each {@link WorkerCall}. {@code docs/workers.md} describes those that workers get. */
 public sealed interface WorkerReply extends ResponseBody {
@@ -92,8 +93,9 @@ public sealed interface WorkerReply extends ResponseBody {
         }
     }
 
-    /** The requested part of a running method's output. */
-    record Output(OutputTail output, WorkerCall.ReadOutput call) implements WorkerReply {
+    /** The requested part of a running method's output, and its progress. */
+    record Output(OutputTail output, WorkerCall.ReadOutput call, OptionalDouble progress, String message)
+            implements WorkerReply {
         @Override
         public Map<String, Object> toJson() {
             long first = output.size() - output.bytes().length;
@@ -103,7 +105,13 @@ public sealed interface WorkerReply extends ResponseBody {
             int length = Math.min(call.limit(), output.bytes().length - index);
             String bytes =
                     Base64.getEncoder().encodeToString(Arrays.copyOfRange(output.bytes(), index, index + length));
-            return JsonObjects.of("first", first, "from", from, "size", output.size(), "bytes", bytes);
+            Map<String, Object> json =
+                    JsonObjects.of("first", first, "from", from, "size", output.size(), "bytes", bytes);
+            progress.ifPresent(share -> json.put("progress", share));
+            if (!message.isEmpty()) {
+                json.put("message", message);
+            }
+            return json;
         }
     }
 

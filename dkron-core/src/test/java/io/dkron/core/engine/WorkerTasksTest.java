@@ -10,6 +10,8 @@ import io.dkron.core.json.Json;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskNames;
 import io.dkron.core.task.TaskRequest;
+import io.dkron.core.task.TaskResult;
+import io.dkron.core.task.TaskState;
 import io.dkron.core.worker.WorkerRequest.Kind;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A task runs only once a worker has begun it (protocol P47), and its worker decides about its retry. */
@@ -53,6 +56,23 @@ class WorkerTasksTest {
 
     private static String key(Map<String, Object> grant) {
         return Json.text(Json.object(grant.get("task")), "key");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,,false", "4000,,false", "4100,,true", "40000,,true", "0,it is no JSON,true"})
+    void aTaskSaysWhetherItsResultWasLeftOut(int size, String dropped, boolean omitted) {
+        join(worker, "{'name':'mail','tasks':{}}");
+        add("mail", "'key':'a'");
+        String run = Json.text(take(worker, 1).get(0), "id");
+        String result = size == 0 ? "" : ",'result':{'v':'" + "x".repeat(size) + "'}";
+
+        worker.report(
+                run, "'state':'success'" + result + (dropped == null ? "" : ",'result_dropped':'" + dropped + "'"));
+
+        TaskResult last = task("a").attempts().last().orElseThrow();
+        assertThat(task("a").state()).isEqualTo(TaskState.SUCCESS);
+        assertThat(last.omitted()).isEqualTo(omitted);
+        assertThat(last.values()).hasSize(size == 0 || omitted ? 0 : 1);
     }
 
     @Test

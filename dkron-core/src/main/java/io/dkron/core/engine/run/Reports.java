@@ -192,9 +192,7 @@ public final class Reports {
         if (!report.lost().isEmpty()) {
             losses.add("output: " + report.lost());
         }
-        if (!result.warning().isEmpty()) {
-            losses.add("result: " + result.warning());
-        }
+        result.note().ifPresent(losses::add);
         return losses;
     }
 

@@ -123,7 +123,7 @@ final class ReportHandler {
         return applications
                 .find(app)
                 .flatMap(found -> found.run(call.run()))
-                .<WorkerReply>map(run -> new WorkerReply.Output(run.output, call))
+                .<WorkerReply>map(run -> new WorkerReply.Output(run.output, call, run.progress, run.message))
                 .orElseGet(WorkerReply.Empty::new);
     }
 }

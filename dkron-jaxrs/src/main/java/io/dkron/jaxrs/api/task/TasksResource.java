@@ -4,8 +4,10 @@ import io.dkron.core.access.Role;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.TaskInput;
+import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
@@ -31,6 +33,7 @@ import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.execution.ExecutionService;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.task.TaskService;
+import io.dkron.server.service.worker.WorkerService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -72,6 +75,9 @@ public class TasksResource {
 
     @Inject
     private TaskExpiryChecker taskExpiry;
+
+    @Inject
+    private WorkerService workers;
 
     @Inject
     private Settings settings;
@@ -124,10 +130,21 @@ public class TasksResource {
                 json.put("payload", Json.read(payload.json()));
             }
         });
+        runningMethod(job, task).map(workers::progress).ifPresent(json::putAll);
         call.query()
                 .value("changed_by")
                 .ifPresent(id -> json.put("changed", task.requests().contains(Headers.requestId(call, id))));
         return call.ok(Json.write(json)).build();
+    }
+
+    private Optional<Execution> runningMethod(Job job, Task task) {
+        if (task.state() != TaskState.RUNNING) {
+            return Optional.empty();
+        }
+        return executions.unsettled().stream()
+                .filter(run -> run.job().equals(job.name()) && WorkerClaim.isForWorker(run))
+                .filter(run -> run.input().task().map(TaskInput::sequence).equals(Optional.of(task.sequence())))
+                .findFirst();
     }
 
     /** A task stays running while its run is lost, so only the execution tells. */

@@ -188,11 +188,14 @@ components:
         successor_at: {type: string, format: date-time, description: if it was replaced while it runs}
         attempts: {type: integer}
         retriable: {type: boolean, description: present if it was cancelled and has kept its payload}
-        execution: {type: string, description: the last attempt that ended; the next four fields are about it}
+        execution: {type: string, description: the last attempt that ended; the next five fields are about it}
         reason: {type: string}
         error: {type: string}
         result: {type: object, additionalProperties: {type: string}}
+        result_omitted: {type: boolean, description: 'true if it had a result that is not kept, such as one above 4 KiB'}
         exit_code: {type: integer}
+        progress: {type: number, description: 'of its running method, 0 to 1; only when it is read by its key'}
+        message: {type: string, description: the status line that goes with progress}
         created:
           type: boolean
           description: 'when adding, and when cancelling an unknown key: whether the key was new'

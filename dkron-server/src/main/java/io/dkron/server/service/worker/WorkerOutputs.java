@@ -1,14 +1,10 @@
 package io.dkron.server.service.worker;
 
-import io.dkron.core.engine.Outcome;
-import io.dkron.core.engine.Request;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.json.Json;
-import io.dkron.core.worker.WorkerRequest;
-import io.dkron.core.worker.WorkerRunId;
 import io.dkron.server.live.OutputChunk;
 import io.dkron.server.live.OutputExtent;
 import io.dkron.server.service.output.NodeOutputs;
@@ -17,14 +13,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** The output on nodes, and that of running methods, which the leader has. Safe for many threads. */
 public record WorkerOutputs(NodeOutputs nodes, Supplier<WorkerService> workers) implements NodeOutputs {
-    private static final int DEADLINE_SECONDS = 2;
     private static final int AT_ONCE = 64;
 
     /** @param first the offset of the first byte that the leader has */
@@ -79,23 +72,15 @@ public record WorkerOutputs(NodeOutputs nodes, Supplier<WorkerService> workers) 
         return node.startsWith(WorkerClaim.node("")) || nodes.reachable(node);
     }
 
-    /** Completes within the deadline, never exceptionally. */
+    /** Completes soon, and never exceptionally. */
     private CompletableFuture<Optional<Slice>> ask(Execution execution, long from, int limit) {
         if (execution.state().settled()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        Map<String, Object> body = Map.of("run", WorkerRunId.of(execution), "from", from, "limit", Math.max(0, limit));
-        WorkerRequest read = WorkerRequest.parse(
-                WorkerRequest.Kind.READ_OUTPUT, WorkerClaim.app(execution), "", Json.readObject(Json.write(body)));
-        return workers.get()
-                .ask(Request.system(UUID.randomUUID().toString(), false), read)
-                .thenApply(WorkerOutputs::slice)
-                .toCompletableFuture()
-                .completeOnTimeout(Optional.empty(), DEADLINE_SECONDS, TimeUnit.SECONDS);
+        return workers.get().readRun(execution, from, limit).thenApply(WorkerOutputs::slice);
     }
 
-    private static Optional<Slice> slice(Outcome outcome) {
-        Map<String, Object> in = outcome instanceof Outcome.Reply reply ? reply.body() : Map.of();
+    private static Optional<Slice> slice(Map<String, Object> in) {
         if (in.isEmpty()) {
             return Optional.empty();
         }

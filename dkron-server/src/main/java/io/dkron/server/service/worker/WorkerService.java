@@ -4,14 +4,20 @@ import io.dkron.agent.telemetry.SpanId;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.worker.WorkerRequest;
+import io.dkron.core.worker.WorkerRunId;
 import io.dkron.server.service.route.LeaderRoute;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Takes requests about applications to the leader, which alone knows their workers. Thread-safe.
@@ -21,6 +27,7 @@ import java.util.concurrent.CompletionStage;
  * @param traced whether this server sends traces
  */
 public record WorkerService(LeaderRoute leader, LeaderRoute direct, boolean traced) {
+    private static final int READ_TIMEOUT_SECONDS = 2;
 
     /** See {@link Event.Work} for the outcomes. */
     public CompletionStage<Outcome> ask(Request request, WorkerRequest work) {
@@ -30,6 +37,24 @@ public record WorkerService(LeaderRoute leader, LeaderRoute direct, boolean trac
         };
         CompletionStage<Outcome> outcome = route.ask(request, now -> new Event.Work(now, request, work));
         return traced ? outcome.thenApply(WorkerService::withTraces) : outcome;
+    }
+
+    /** The fields {@code progress} and {@code message}, as far as the method has reported them and a leader responds in time. */
+    public Map<String, Object> progress(Execution running) {
+        Map<String, Object> fields = new LinkedHashMap<>(readRun(running, 0, 0).join());
+        fields.keySet().retainAll(List.of("progress", "message"));
+        return fields;
+    }
+
+    /** What the leader knows of a running method, with a part of its output; empty if it does not respond in time. */
+    CompletableFuture<Map<String, Object>> readRun(Execution execution, long from, int limit) {
+        Map<String, Object> body = Map.of("run", WorkerRunId.of(execution), "from", from, "limit", Math.max(0, limit));
+        WorkerRequest read = WorkerRequest.parse(
+                WorkerRequest.Kind.READ_OUTPUT, WorkerClaim.app(execution), "", Json.readObject(Json.write(body)));
+        return ask(Request.system(UUID.randomUUID().toString(), false), read)
+                .thenApply(outcome -> outcome instanceof Outcome.Reply reply ? reply.body() : Map.<String, Object>of())
+                .toCompletableFuture()
+                .completeOnTimeout(Map.of(), READ_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private static Outcome withTraces(Outcome outcome) {
