@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """A Dkron worker with nothing but the standard library. docs/workers.md describes the protocol."""
 
+import contextlib
 import http.client
 import json
 import os
@@ -18,7 +19,7 @@ from typing import Any
 
 Json = dict[str, Any]
 # A method gets the grant and a request to stop. It returns its output, and may put a "result" into the grant.
-Method = Callable[[Json, threading.Event], str]
+Method = Callable[[Json, threading.Event], object]
 
 
 class NoRetryError(Exception):
@@ -31,6 +32,16 @@ class RetryAtError(Exception):
     def __init__(self, message: str, at: datetime) -> None:
         super().__init__(message)
         self.at = at.astimezone(timezone.utc)
+
+
+def encode_result(result: Json) -> Json:
+    """A result must never keep its report from being sent."""
+    try:
+        if len(json.dumps(dict(result), allow_nan=False)) > 200_000:
+            raise ValueError("it is too large")
+        return {"result": dict(result)}
+    except (TypeError, ValueError) as error:
+        return {"result_dropped": str(error)}
 
 
 class Worker:
@@ -98,8 +109,9 @@ class Worker:
         if limit:
             timer.start()
         try:
-            end: Json = {"state": "success", "output": self.methods[grant["method"]][1](grant, stop)[-60_000:]}
-        except Exception as error:
+            output = self.methods[grant["method"]][1](grant, stop)
+            end: Json = {"state": "success", "output": "" if output is None else str(output)[-60_000:]}
+        except BaseException as error:  # sys.exit would end the thread, and the run would never be reported
             end = {"state": "failed", "error": repr(error)[:1000], "output": traceback.format_exc()[-60_000:]}
             if isinstance(error, NoRetryError):
                 end["retry"] = False
@@ -110,14 +122,16 @@ class Worker:
         if stop.is_set():
             timed_out = {"state": "failed", "reason": "timeout", "error": "timeout"}
             end |= timed_out if 0 < limit <= took else {"state": "cancelled"}
-        return end | {"duration_ms": int(took * 1000), "result": grant.get("result")}
+        return end | {"duration_ms": int(took * 1000)} | encode_result(grant.get("result") or {})
 
     def serve(self, drain_seconds: float = 25) -> None:
         """Works until SIGTERM or SIGINT, and then lets its runs finish."""
         self.register()
-        signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM, signal.SIGINT])
-        threading.Thread(target=self.poll, daemon=True).start()
-        signal.sigwait([signal.SIGTERM, signal.SIGINT])
+        signal.signal(signal.SIGTERM, signal.default_int_handler)  # child processes would inherit a blocked signal
+        with contextlib.suppress(KeyboardInterrupt):
+            threading.Thread(target=self.poll, daemon=True).start()
+            while True:
+                time.sleep(1)
         self.slots = 0  # offers that still arrive are ignored, and go to other workers
         leaving = threading.Thread(target=self.leave, daemon=True)
         leaving.start()
