@@ -78,8 +78,9 @@ nav:
       - Spring Boot: docs/spring.md
       - Jakarta EE and Quarkus: docs/cdi.md
       - From ShedLock, Quartz or JobRunr: docs/java-migration.md
+      - Python: docs/python.md
       - Workers in any language: docs/workers.md
-      - Python worker: examples/python/README.md
+      - A minimal worker: examples/python/README.md
       - Generated API clients: docs/clients.md
   - Operations:
       - Installation: docs/install.md

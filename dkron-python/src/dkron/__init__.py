@@ -1,0 +1,44 @@
+"""Jobs and tasks as Python functions, run by the Dkron scheduler. The manual's page is docs/python.md."""
+
+from dkron._app import App
+from dkron._errors import (
+    ApiError,
+    DkronError,
+    NoRetryError,
+    ResultOmittedError,
+    RetryAtError,
+    RunStopped,
+    TaskCancelledError,
+    TaskFailedError,
+    TaskNotFoundError,
+    UnavailableError,
+    WaitTimeoutError,
+)
+from dkron._functions import Job, Task
+from dkron._inline import InlineBackend
+from dkron._run import Run, current
+from dkron._tasks import NewTask, TaskHandle, TaskQueue, TaskStatus
+
+__all__ = [
+    "ApiError",
+    "App",
+    "DkronError",
+    "InlineBackend",
+    "Job",
+    "NewTask",
+    "NoRetryError",
+    "ResultOmittedError",
+    "RetryAtError",
+    "Run",
+    "RunStopped",
+    "Task",
+    "TaskCancelledError",
+    "TaskFailedError",
+    "TaskHandle",
+    "TaskNotFoundError",
+    "TaskQueue",
+    "TaskStatus",
+    "UnavailableError",
+    "WaitTimeoutError",
+    "current",
+]

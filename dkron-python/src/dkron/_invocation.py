@@ -1,0 +1,65 @@
+"""Calls a function for a run, in a worker's child and in the inline mode."""
+
+import inspect
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from dkron._errors import NoRetryError, RetryAtError
+from dkron._run import Run
+from dkron._values import Json, result_fields
+
+if TYPE_CHECKING:
+    from dkron._app import App
+
+# Calls a function, and awaits its value if it is async.
+Caller = Callable[[Callable[[], object]], object]
+
+
+@dataclass(frozen=True)
+class Outcome:
+    report: Json
+    failure: BaseException | None = None
+
+
+def invoke(app: "App", name: str, run: Run, call: Caller) -> Outcome:
+    """An interceptor that swallows a failure makes no success."""
+    failure: BaseException | None = RuntimeError("an interceptor has suppressed the failure of another one")
+    report: Json = {}
+    try:
+        with app.running(run):
+            try:
+                report = result_fields(_call(app, name, run, call))
+                failure = None
+            except BaseException as error:
+                failure = error
+                raise
+    except BaseException as error:
+        failure = error
+    return Outcome({"state": "success"} | report) if failure is None else _failed(failure)
+
+
+def _call(app: "App", name: str, run: Run, call: Caller) -> object:
+    if name not in app.functions:
+        raise LookupError(f"the code of {app.name} has no function {name}")
+    returned = call(app.functions[name].bind(run.payload))
+    if inspect.isgenerator(returned) or inspect.isasyncgen(returned):
+        raise NoRetryError(f"{name} has returned a generator, whose work nobody does")
+    return returned
+
+
+def _failed(error: BaseException) -> Outcome:
+    try:
+        text = str(error)
+    except Exception:
+        text = "its message cannot be printed"
+    report: Json = {"state": "failed", "error": f"{type(error).__name__}: {text}".removesuffix(": ")[:1000]}
+    if isinstance(error, NoRetryError):
+        report["retry"] = False
+    elif isinstance(error, RetryAtError):
+        report["retry_at"] = error.at.isoformat()
+    return Outcome(report, error)
+
+
+async def awaited(value: Awaitable[object]) -> object:
+    return await value

@@ -1,0 +1,36 @@
+"""How to reach the servers."""
+
+import os
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+
+@dataclass(frozen=True)
+class Settings:
+    servers: Sequence[str]
+    token: str = field(default="", repr=False)
+    ca_file: str = ""
+    version: str = ""
+
+    @staticmethod
+    def resolve(servers: str | Sequence[str], token: str, ca_file: str, version: str) -> "Settings":
+        """Takes what is empty from the environment. Raises ValueError for a wrong value."""
+        given = servers or os.environ.get("DKRON_SERVERS") or "http://127.0.0.1:8080"
+        addresses = [each.strip().rstrip("/") for each in (given.split(",") if isinstance(given, str) else given)]
+        if not all(re.fullmatch(r"https?://[^\s/?#@]+(/[^\s?#]*)?", address) for address in addresses):
+            raise ValueError("DKRON_SERVERS: each must be an address such as http://dkron-1:8080, without a login")
+        token = (token or os.environ.get("DKRON_TOKEN") or _read_token_file()).strip()
+        if not re.fullmatch(r"[\x21-\x7e]*", token):
+            raise ValueError("DKRON_TOKEN: must be one word of printable ASCII characters")
+        ca_file = ca_file or os.environ.get("DKRON_TRUSTED_CA_FILE", "")
+        return Settings(addresses, token, ca_file, version or os.environ.get("DKRON_VERSION", ""))
+
+
+def _read_token_file() -> str:
+    name = os.environ.get("DKRON_TOKEN_FILE")
+    try:
+        return Path(name).read_text(encoding="utf-8-sig") if name else ""
+    except (OSError, UnicodeError) as error:
+        raise ValueError(f"DKRON_TOKEN_FILE: {name} cannot be read as text in UTF-8: {error}") from error

@@ -1,0 +1,135 @@
+"""A child process, as the worker sees it."""
+
+import contextlib
+import json
+import math
+import os
+import signal
+import socket
+import subprocess
+import sys
+from collections import defaultdict
+from pathlib import Path
+
+from dkron._values import Json
+from dkron._worker.attempt import Attempt
+from dkron._worker.child import STOP_SIGNAL
+
+_SEND_TIMEOUT = 5
+_MAX_PIPE_SIZE = 1 << 20
+
+
+class ChildProcess:
+    """Has a process group and pipes of its own, so that killing it disturbs no other child. For one thread."""
+
+    def __init__(self, target: str) -> None:
+        with contextlib.ExitStack() as far_ends, contextlib.ExitStack() as own_ends:
+            self.channel, far_channel = socket.socketpair()
+            own_ends.enter_context(self.channel)
+            far_ends.enter_context(far_channel)
+            self.output, far_output = os.pipe()
+            own_ends.callback(os.close, self.output)
+            far_ends.callback(os.close, far_output)
+            far_lifeline, lifeline = os.pipe()
+            own_ends.callback(os.close, lifeline)
+            far_ends.callback(os.close, far_lifeline)
+            passed = (far_channel.fileno(), far_lifeline)
+            self._process = subprocess.Popen(
+                [sys.executable, "-u", "-m", "dkron._worker.child", target, *map(str, passed)],
+                stdin=subprocess.DEVNULL,
+                stdout=far_output,
+                stderr=far_output,
+                pass_fds=passed,
+                start_new_session=True,
+            )
+            self._descriptors = own_ends.pop_all()
+        self.channel.setblocking(False)
+        os.set_blocking(self.output, False)
+        self.pid = self._process.pid
+        self.ready = False
+        self.ending = False
+        self.attempt: Attempt | None = None
+        self.runs = 0
+        self.deadline = math.inf
+        self._groups = {self.pid}
+        self._unread = b""
+
+    def send(self, grant: Json) -> None:
+        self.channel.settimeout(_SEND_TIMEOUT)
+        try:
+            self.channel.sendall(json.dumps(grant).encode() + b"\n")
+        finally:
+            self.channel.setblocking(False)
+
+    def read_messages(self) -> list[Json] | None:
+        """None once the channel is closed."""
+        data = _read(self.channel.fileno())
+        if data is None:
+            return None
+        *lines, self._unread = (self._unread + data).split(b"\n")
+        messages = []
+        for line in filter(None, lines):
+            with contextlib.suppress(ValueError):  # a message of progress that RunStopped has cut off
+                messages.append(json.loads(line))
+        return messages
+
+    def read_output(self) -> bytes | None:
+        """All that was printed so far; None once the pipe is closed."""
+        return _read(self.output)
+
+    def interrupt(self) -> None:
+        """Raises RunStopped in the function first, so that it cannot mistake the end of its programs for their own."""
+        self._groups |= _groups_below(self.pid)
+        os.kill(self.pid, STOP_SIGNAL)
+        self._signal_groups(signal.SIGTERM)
+
+    def retire(self) -> None:
+        """Lets an idle child exit by itself, with its exit handlers."""
+        self._groups |= _groups_below(self.pid)
+        with contextlib.suppress(OSError):  # it has died already
+            self.channel.shutdown(socket.SHUT_WR)
+
+    def kill(self) -> None:
+        self._groups |= _groups_below(self.pid)
+        self._signal_groups(signal.SIGKILL)
+
+    def reaped(self, exit_code: int) -> None:
+        """Ends the programs that it has left."""
+        self._process.returncode = exit_code
+        self._signal_groups(signal.SIGKILL)
+
+    def close(self) -> None:
+        self._descriptors.close()
+
+    def _signal_groups(self, number: int) -> None:
+        for group in self._groups:
+            # On macOS, a group of zombies gives the second error.
+            with contextlib.suppress(ProcessLookupError, PermissionError):
+                os.killpg(group, number)
+
+
+def _read(descriptor: int) -> bytes | None:
+    """Stops at the most that a pipe can have held, so that a flood keeps nothing else waiting."""
+    data = b""
+    with contextlib.suppress(BlockingIOError, ConnectionResetError):
+        while len(data) < _MAX_PIPE_SIZE:
+            part = os.read(descriptor, 1 << 16)
+            if not part:
+                return data or None
+            data += part
+    return data
+
+
+def _groups_below(root: int) -> set[int]:
+    """The process groups of a process's descendants, some of which may have left its own. Empty without /proc."""
+    children: defaultdict[int, list[tuple[int, int]]] = defaultdict(list)
+    for stat in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError, ValueError):  # it has ended meanwhile
+            _, parent, group = (stat / "stat").read_bytes().rpartition(b")")[2].split()[:3]
+            children[int(parent)].append((int(stat.name), int(group)))
+    groups, pending = set(), [root]
+    while pending:
+        for pid, group_id in children.pop(pending.pop(), []):
+            groups.add(group_id)
+            pending.append(pid)
+    return groups - {0, os.getpgrp()}

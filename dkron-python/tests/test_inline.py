@@ -1,0 +1,164 @@
+"""Declarations and the inline mode, which need no server."""
+
+import asyncio
+import contextlib
+import functools
+from datetime import datetime, timedelta, timezone
+
+import pytest
+
+import dkron
+
+
+@pytest.fixture
+def app():
+    return dkron.App("shop", servers="http://127.0.0.1:1", retry_for=0)
+
+
+def test_options_become_job_fields(app):
+    @app.task(retries=2, timeout=90, retry_delay=timedelta(milliseconds=1500), rate="200/m", on_lost=None)
+    def export(): ...
+
+    @app.job("@daily", name="first", starts_at=datetime(2030, 1, 1, 1, tzinfo=timezone(timedelta(hours=1))))
+    def root(): ...
+
+    @app.job(needs=[root, {"job": "export", "on": "always"}])
+    def join(): ...
+
+    assert [job.declaration for job in app.functions.values()] == [
+        {
+            "name": "export",
+            "retries": 2,
+            "timeout": "90s",
+            "retry_delay": "1500ms",
+            "tasks": {"parallel": 500, "rate": "200/m"},
+        },
+        {"name": "first", "schedule": "@daily", "starts_at": "2030-01-01T00:00:00+00:00"},
+        {"name": "join", "needs": [{"job": "shop-first"}, {"job": "shop-export", "on": "always"}]},
+    ]
+
+
+def test_a_declaration_that_cannot_work_is_refused_at_once(app):
+    def generator():
+        yield
+
+    app.task(name="taken")(lambda: None)
+    with pytest.raises(ValueError, match="two functions"):
+        app.job(name="taken")(lambda: None)
+    with pytest.raises(ValueError, match="set name="):
+        app.task(lambda: None)
+    with pytest.raises(TypeError, match="generator"):
+        app.task(generator)
+    with pytest.raises(TypeError, match="missing a required argument"):
+        app.job(name="job")(lambda order: None)
+    assert list(app.functions) == ["taken"]
+
+
+@pytest.mark.parametrize(
+    ("payload", "options", "message"),
+    [
+        ({"order": datetime.now()}, {}, "plain JSON"),
+        ({"order": float("inf")}, {}, "plain JSON"),
+        ({"order": "x" * 70_000}, {}, "the limit is"),
+        ({"oder": 1}, {}, "do not fit"),
+        ([1], {"key": "a/b"}, "the key of a task"),
+        ([1], {"key": 17}, "the key of a task"),
+        ([1], {"at": datetime.now()}, "no time zone"),
+        ([1], {"at": datetime.now(timezone.utc), "delay": 1}, "either"),
+        ([1], {"delay": "soon"}, "no duration"),
+    ],
+)
+def test_a_wrong_task_is_refused_before_it_is_sent(app, payload, options, message):
+    task = app.task(name="export")(lambda order: None)
+
+    with pytest.raises((TypeError, ValueError), match=message):
+        task.schedule(payload, **options)
+
+
+def test_delay_names_the_arguments_where_it_can(app):
+    def plain(order, copies=1):
+        return [dkron.current().payload]
+
+    @functools.wraps(plain)
+    def wrapped(*args, **kwargs):
+        return plain(*args, **kwargs)
+
+    direct, decorated = app.task(plain), app.task(name="wrapped")(wrapped)
+    with app.inline():
+        handles = [direct.delay((1, 2)), decorated.delay(1), decorated.delay(1, copies=2)]
+        payloads = [handle.wait()["value"] for handle in handles]
+
+    assert payloads == ['[{"order": [1, 2]}]', "[[1]]", '[{"order": 1, "copies": 2}]']
+
+
+def test_inline_tasks_keep_keys_delays_and_cancellations(app):
+    ran = []
+    remind = app.task(name="remind")(lambda order: ran.append(order))
+
+    with app.inline() as inline:
+        assert [remind.schedule([1], key="a").created, remind.schedule([2], key="a").created] == [True, False]
+        remind.schedule([3], key="b", delay="3d")
+        remind.schedule([4], key="c", delay="3d").cancel()
+        remind.schedule([5], key="b", delay="3d", replace=True)
+        assert ran == [1]
+        inline.run_delayed()
+
+        assert ran == [1, 5]
+        assert [task.state for task in inline.tasks(remind)] == ["success", "success", "cancelled"]
+    with pytest.raises(dkron.UnavailableError):
+        remind.delay(6)
+
+
+def test_an_inline_failure_is_retried_and_then_raised(app):
+    attempts = []
+
+    @app.task(retries=2)
+    def flaky():
+        attempts.append((dkron.current().attempt, dkron.current().is_last_attempt))
+        raise LookupError("gone")
+
+    with app.inline(), pytest.raises(LookupError):
+        flaky.delay()
+    assert attempts == [(1, False), (2, False), (3, True)]
+    with app.inline(propagate=False), pytest.raises(dkron.TaskFailedError, match="attempt 3: LookupError: gone"):
+        flaky.delay().wait()
+
+
+def test_an_async_task_runs_inline_within_an_event_loop(app):
+    @app.task
+    async def key():
+        return dkron.current().task_key
+
+    async def caller():
+        return key.schedule(key="k").wait()
+
+    with app.inline():
+        assert asyncio.run(caller()) == {"value": "k"}
+
+
+def test_a_job_runs_inline_with_the_given_instant_parameters_and_parents(app):
+    @app.job(timezone="Asia/Tokyo", parent_job="find", params={"limit": {"default": 5}, "dry": {"default": False}})
+    def report():
+        run = dkron.current()
+        return {"day": run.scheduled_date, **run.params, **run.parent_result("find")}
+
+    with app.inline() as inline:
+        at = datetime(2026, 1, 2, 20, tzinfo=timezone.utc)
+        result = inline.run_job(report, at=at, params={"dry": True}, parents={"find": {"n": "1"}})
+
+    assert result == {"day": "2026-01-03", "limit": "5", "dry": "true", "n": "1"}
+
+
+def test_an_interceptor_wraps_each_attempt_and_cannot_hide_its_failure(app):
+    seen = []
+
+    @app.around
+    @contextlib.contextmanager
+    def trace(run):
+        seen.append(run.job)
+        with contextlib.suppress(ZeroDivisionError):
+            yield
+
+    with app.inline(), pytest.raises(ZeroDivisionError):
+        app.task(name="divide")(lambda: 1 / 0).delay()
+    assert seen == ["shop-divide"]
