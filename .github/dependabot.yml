@@ -26,7 +26,7 @@ updates:
     schedule:
       interval: monthly
   - package-ecosystem: pip
-    directories: [/tools/lint, /tools/manual]
+    directories: [/tools/lint, /tools/manual, /dkron-python/tests]
     schedule:
       interval: monthly
   - package-ecosystem: gomod

@@ -126,6 +126,22 @@ async def asynchronous(name=""):
 
 
 @app.task
+def closes(how):
+    sys.stdout.close() if how == "stream" else os.close(1)
+    return os.getpid()
+
+
+@app.task
+def abandons(name):
+    subprocess.run(f"(setsid sleep 600 > /dev/null & echo $! > {name})", shell=True, check=True)
+    os._exit(1)
+
+
+if not Path("changed").exists():
+    app.task(name="removed")(lambda: None)
+
+
+@app.task
 def terminates():
     program = subprocess.Popen(["sleep", "600"])
     program.terminate()

@@ -20,7 +20,7 @@ class Order(models.Model):
 """,
     "orders/tasks.py": """
 from asgiref.sync import sync_to_async
-from django.db import connection
+from django.db import connection, transaction
 from orders.models import Order
 from scheduler import app
 
@@ -28,6 +28,11 @@ def look():
     return {"fresh": connection.connection is None, "orders": Order.objects.count()}
 
 count = app.task(name="count")(look)
+
+@app.task
+def unfinished():
+    transaction.atomic().__enter__()
+    Order.objects.create()
 
 @app.task
 async def count_async():
@@ -39,7 +44,7 @@ os.environ["DJANGO_SETTINGS_MODULE"] = "site_settings"
 django.setup()
 from django.db import connection, transaction
 from orders.models import Order
-from orders.tasks import app, count, count_async
+from orders.tasks import app, count, count_async, unfinished
 
 def raises(error, call):
     with contextlib.suppress(error):
@@ -58,13 +63,19 @@ with transaction.atomic():
     assert raises(dkron.TaskNotFoundError, count.handle("committed").status)
     assert raises(dkron.DkronError, handle.wait)
     Order.objects.create()
+handle.wait(100)
+assert raises(dkron.TaskFailedError, unfinished.delay().wait)
 for each in [handle, count.delay(), count_async.delay(), count_async.delay()]:
     assert each.wait(100) == {"fresh": "true", "orders": "1"}
 
-with app.inline(), transaction.atomic():
-    inline = count.delay()
+with transaction.atomic(), app.inline():
+    inline = count.schedule(key="inline")
     assert inline.created is None
-assert inline.created
+assert inline.wait()["orders"] == "1"
+assert raises(dkron.TaskNotFoundError, count.handle("inline").status)
+with transaction.atomic(), app.inline() as tasks:
+    Order.objects.create()
+    assert tasks.run_job(count_async)["orders"] == "2"
 """,
 }
 

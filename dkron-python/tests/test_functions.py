@@ -142,6 +142,20 @@ def test_an_async_function_runs_and_cleans_up_when_it_is_cancelled(shared):
     assert shared.lines("async") == ["began", "cleaned"]
 
 
+@pytest.mark.parametrize("how", ["stream", "descriptor"])
+def test_a_child_whose_output_was_closed_is_replaced(shared, how):
+    child = shared.app.queue("closes").schedule([how]).wait(PATIENCE)["value"]
+
+    until(lambda: not is_alive(child))
+
+
+def test_a_program_that_has_detached_itself_ends_with_the_child(shared):
+    with pytest.raises(dkron.TaskFailedError):
+        shared.app.queue("abandons").schedule(["detached"]).wait(PATIENCE)
+
+    until(lambda: not is_alive(shared.lines("detached")[0]))
+
+
 def test_a_function_can_terminate_its_own_processes(shared):
     assert shared.app.queue("terminates").schedule().wait(PATIENCE) == {"program": "-15", "fork": "-15"}
 

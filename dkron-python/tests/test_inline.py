@@ -47,6 +47,8 @@ def test_a_declaration_that_cannot_work_is_refused_at_once(app):
         app.job(name="taken")(lambda: None)
     with pytest.raises(ValueError, match="set name="):
         app.task(lambda: None)
+    with pytest.raises(TypeError, match="use retries"):
+        app.task(name="celery", max_retries=1)(lambda: None)
     with pytest.raises(TypeError, match="generator"):
         app.task(generator)
     with pytest.raises(TypeError, match="missing a required argument"):

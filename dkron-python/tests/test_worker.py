@@ -94,6 +94,18 @@ def test_a_child_is_reused_until_its_limit_and_a_worker_without_children_ends(pr
     assert "no child process can load" in project.log.read_text()
 
 
+def test_it_ends_before_a_task_meets_code_that_lacks_its_function(project):
+    worker = project.worker("--slots", "1", "--max-runs-per-child", "1", "--shutdown-timeout", "0")
+    (project.folder / "changed").touch()
+    project.app.queue("echo").schedule().wait(PATIENCE)
+
+    handle = project.app.queue("removed").schedule()
+
+    assert worker.wait(PATIENCE) == 1
+    assert "no longer has removed" in project.log.read_text()
+    assert handle.status().state in ("scheduled", "running")
+
+
 def test_a_result_outlasts_an_outage_and_a_shutdown(project, proxy):
     worker = project.worker("--slots", "1", "--shutdown-timeout", "0s", DKRON_SERVERS=f"http://127.0.0.1:1,{proxy.url}")
     handle = project.app.queue("gated").schedule(["outage", "printed"])

@@ -16,7 +16,7 @@ def _count(text: str) -> int:
 
 def _duration(text: str) -> float:
     try:
-        return seconds(text)
+        return seconds(int(text) if text.isascii() and text.isdigit() else text)
     except ValueError as error:
         raise argparse.ArgumentTypeError(str(error)) from error
 

@@ -1,14 +1,18 @@
 """An application: its functions, and the way to its servers."""
 
+import asyncio
+import contextvars
 import functools
 import re
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Awaitable, Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from typing import Any, ParamSpec, TypeVar, overload
 
 from dkron._functions import Job, Task, declaration
 from dkron._http import FailoverClient
 from dkron._inline import InlineBackend
+from dkron._invocation import awaited
 from dkron._remote import HttpBackend
 from dkron._run import Run, active
 from dkron._settings import Settings
@@ -128,6 +132,11 @@ class App:
     def submit(self, change: Callable[[], None]) -> None:
         """Sends a change of tasks, now or later."""
         change()
+
+    def await_inline(self, value: Awaitable[object]) -> object:
+        """Completes an async function in the inline mode. On another thread, since this one may run a loop already."""
+        with ThreadPoolExecutor(1) as thread:
+            return thread.submit(contextvars.copy_context().run, asyncio.run, awaited(value)).result()
 
     @contextmanager
     def running(self, run: Run) -> Iterator[None]:

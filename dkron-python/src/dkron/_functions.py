@@ -14,6 +14,16 @@ P = ParamSpec("P")
 R = TypeVar("R")
 
 _DURATIONS = {"timeout", "retry_delay", "retry_max_delay", "lost_after", "chain_timeout", "queue_timeout"}
+_CELERY_OPTIONS = {
+    "bind": "dkron.current()",
+    "max_retries": "retries",
+    "autoretry_for": "retries",
+    "default_retry_delay": "retry_delay",
+    "time_limit": "timeout",
+    "soft_time_limit": "timeout",
+    "acks_late": 'on_lost="retry"',
+    "rate_limit": "rate",
+}
 
 
 class Job(Generic[P, R]):
@@ -69,6 +79,8 @@ def declaration(app: str, name: str, fields: Mapping[str, object]) -> Json:
     """The job fields as a server takes them. It also checks them."""
     declared: Json = {"name": name}
     for field, value in fields.items():
+        if field in _CELERY_OPTIONS:
+            raise TypeError(f"{name}: {field} is an option of Celery; use {_CELERY_OPTIONS[field]}")
         if value is None:
             continue
         if field == "parent_job":

@@ -1,20 +1,17 @@
 """Runs tasks and jobs in the calling process, for tests."""
 
-import asyncio
-import contextvars
 import dataclasses
 import inspect
 import itertools
 import json
 import math
 from collections.abc import Callable, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timezone
 from typing import TYPE_CHECKING
 from zoneinfo import ZoneInfo
 
 from dkron._errors import ApiError
-from dkron._invocation import Outcome, awaited, invoke
+from dkron._invocation import Outcome, invoke
 from dkron._run import Run, full_name
 from dkron._tasks import NewTask, TaskBackend, TaskStatus
 from dkron._values import Json, in_utc, parse_time, text_of
@@ -118,11 +115,15 @@ class InlineBackend(TaskBackend):
             attempt += 1
             last = attempt > declared.get("retries", 0)
             run = Run(self._app.name, grant | {"attempt": attempt, "last_attempt": last}, lambda *progress: None)
-            outcome = invoke(self._app, name, run, _call)
+            outcome = invoke(self._app, name, run, self._call)
             if isinstance(outcome.failure, KeyboardInterrupt):
                 raise outcome.failure
             if outcome.failure is None or last or not outcome.report.get("retry", True):
                 return outcome, attempt
+
+    def _call(self, function: Callable[[], object]) -> object:
+        value = function()
+        return self._app.await_inline(value) if inspect.isawaitable(value) else value
 
     def _declaration(self, name: str) -> Json:
         if name not in self._app.functions:
@@ -137,11 +138,3 @@ def _parameter_values(declared: Json, given: Mapping[str, object]) -> dict[str, 
         raise ApiError(f"{declared['name']} has no parameter {', '.join(sorted(unknown))}", 400, "invalid-task")
     defaults = {name: rules["default"] for name, rules in parameters.items() if "default" in rules}
     return {name: text_of(value) for name, value in {**defaults, **given}.items()}
-
-
-def _call(function: Callable[[], object]) -> object:
-    value = function()
-    if not inspect.isawaitable(value):
-        return value
-    with ThreadPoolExecutor(1) as thread:  # the test's own may run an event loop already
-        return thread.submit(contextvars.copy_context().run, asyncio.run, awaited(value)).result()

@@ -31,7 +31,8 @@ class HttpBackend(TaskBackend):
             except UnavailableError as error:
                 raise UnavailableError(f"{which} may or may not have been added{before}: {error}") from error
             except ApiError as error:
-                hint = " Start a worker that has the function first." if error.kind == "job-not-found" else ""
+                hints = {404: " Start a worker that has the function first.", 403: f" work:{self._app} is enough."}
+                hint = hints.get(error.status, "")
                 raise ApiError(f"cannot add {which}{before}: {error}{hint}", error.status, error.kind) from error
             created += [task["created"] for task in stored]
         return created

@@ -30,7 +30,7 @@ _MAX_PARTITION = 200
 
 def check_key(key: str) -> str:
     if not isinstance(key, str) or not _KEY.fullmatch(key):
-        raise ValueError(f"the key of a task must be a text of 1 to 200 letters, digits and ._:@=+~-, not {key!r:.60}")
+        raise ValueError(f"the key of a task has 1 to 200 letters, digits and ._:@=+~-, not only dots; got {key!r:.60}")
     return key
 
 
@@ -118,7 +118,8 @@ class TaskHandle:
     """Refers to a task by its key. `created` says whether adding it found that key new, and is None until then."""
 
     def __init__(self, owner: TaskOwner, name: str, key: str, *, unsent: bool = False) -> None:
-        self._owner = owner
+        self._submit = owner.submit
+        self._backend = owner.backend  # as it is now: a commit can come after the end of the inline mode
         self._name = name
         self._unsent = unsent
         self.key = check_key(key)
@@ -132,13 +133,13 @@ class TaskHandle:
 
     def cancel(self) -> None:
         """Cancels the task, and stops it if it runs. One that has succeeded stays as it is."""
-        self._owner.submit(lambda: self._owner.backend.cancel(self._name, self.key))
+        self._submit(lambda: self._backend.cancel(self._name, self.key))
 
     def wait(self, timeout: Duration | None = None) -> dict[str, str]:
         """Returns the result once the task has succeeded, and raises if it ends in another way. Outlasts outages."""
         limit = math.inf if timeout is None else seconds(timeout)
         deadline = time.monotonic() + limit
-        self._owner.backend.before_wait(self._name, self.key)
+        self._backend.before_wait(self._name, self.key)
         backoff = pauses(0.02, 1)
         while True:
             try:
@@ -156,7 +157,7 @@ class TaskHandle:
     def _read(self, retry_for: float) -> TaskStatus:
         if self._unsent and self.created is None:
             raise DkronError(f"{self!r} has not been sent, as before the commit of its transaction or after a rollback")
-        status = self._owner.backend.find(self._name, self.key, retry_for)
+        status = self._backend.find(self._name, self.key, retry_for)
         if status is None:
             raise TaskNotFoundError(f"{self!r} is unknown; a task is forgotten 24 hours after its success")
         return status
@@ -167,7 +168,9 @@ class TaskHandle:
         if status.state == "cancelled":
             raise TaskCancelledError(f"{self!r} was cancelled")
         if status.result_omitted:
-            raise ResultOmittedError(f"{self!r} has succeeded, but its result was above 4 KiB or could not be encoded")
+            raise ResultOmittedError(
+                f"{self!r} has succeeded, but its result is above 4 KiB or was dropped; see its run"
+            )
         return status.result
 
 
@@ -203,9 +206,10 @@ class TaskQueue:
         handles = [TaskHandle(self._owner, self.name, task.key, unsent=True) for task in wanted]
         if len({task.key for task in wanted}) < len(wanted):
             raise ValueError("two of these tasks have the same key")
+        backend = self._owner.backend
 
         def add() -> None:
-            for handle, created in zip(handles, self._owner.backend.add(self.name, wanted, replace), strict=True):
+            for handle, created in zip(handles, backend.add(self.name, wanted, replace), strict=True):
                 handle.created = created
 
         self._owner.submit(add)

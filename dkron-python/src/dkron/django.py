@@ -3,16 +3,17 @@
 import asyncio
 import inspect
 import os
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import closing, contextmanager
 from typing import Any
 
 import django  # type: ignore[import-not-found]
-from asgiref.sync import sync_to_async  # type: ignore[import-not-found]
+from asgiref.sync import async_to_sync, sync_to_async  # type: ignore[import-not-found]
 from django import db
 from django.utils.module_loading import autodiscover_modules  # type: ignore[import-not-found]
 
 from dkron._app import App
+from dkron._invocation import awaited
 from dkron._run import Run
 
 
@@ -42,6 +43,14 @@ class DjangoApp(App):
         else:
             change()
 
+    def await_inline(self, value: Awaitable[object]) -> object:
+        """With async_to_sync, queries run on the test's thread, and so within its transaction."""
+        try:
+            asyncio.get_running_loop()
+        except RuntimeError:
+            return async_to_sync(awaited)(value)
+        return super().await_inline(value)
+
     @contextmanager
     def running(self, run: Run) -> Iterator[None]:
         self._close_stale_connections(run)
@@ -49,23 +58,28 @@ class DjangoApp(App):
             with super().running(run):
                 yield
         finally:
-            self._close_stale_connections(run)
+            rolled_back = self._close_stale_connections(run)
+        if rolled_back:
+            raise RuntimeError("the function has left a transaction.atomic open, so its changes were rolled back")
 
-    def _close_stale_connections(self, run: Run) -> None:
-        """As Django does around a request. In the inline mode that would end the test's transaction."""
-        if not self._in_worker:
-            return
-        _reset_connections()
+    def _close_stale_connections(self, run: Run) -> bool:
+        """As Django does around a request. Returns whether that has ended a transaction."""
+        if not self._in_worker:  # in the inline mode, that would be the test's
+            return False
+        rolled_back = _reset_connections()
         job = self.functions.get(run.job.removeprefix(f"{self.name}-"))
         if job is not None and inspect.iscoroutinefunction(job.function):
             # Its queries run on a thread of asgiref, which has connections of its own.
-            loop = asyncio.new_event_loop()
-            try:
-                loop.run_until_complete(sync_to_async(_reset_connections)())
-            finally:
-                loop.close()
+            with closing(asyncio.new_event_loop()) as loop:
+                rolled_back |= loop.run_until_complete(sync_to_async(_reset_connections)())
+        return rolled_back
 
 
-def _reset_connections() -> None:
+def _reset_connections() -> bool:
+    in_transaction = [each for each in db.connections.all(initialized_only=True) if each.in_atomic_block]
+    for connection in in_transaction:
+        connection.close()
+        del db.connections[connection.alias]  # it would never connect again, and hold back all later tasks
     db.reset_queries()  # with DEBUG, they are kept
     db.close_old_connections()
+    return bool(in_transaction)

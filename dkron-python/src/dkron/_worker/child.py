@@ -5,6 +5,7 @@ closes when the worker ends. Standard output and error lead to the worker.
 """
 
 import asyncio
+import contextlib
 import dataclasses
 import fcntl
 import importlib
@@ -47,14 +48,14 @@ class FunctionRunner:
         jobs = [job.declaration for job in self._app.functions.values()]
         signal.signal(STOP_SIGNAL, self._interrupt)
         self._send({"app": self._app.name, "settings": dataclasses.asdict(self._app.settings), "jobs": jobs})
+        output = _output_files()
         for line in self._channel.makefile("rb"):
             outcome = self._run(json.loads(line))
-            if outcome.failure is not None:
-                _print_traceback(outcome.failure)
-            _flush_output()
+            _finish_output(outcome.failure)
             if os.getpid() != self._process:  # a fork of the function has returned from it
                 os._exit(0 if outcome.failure is None else 1)
-            self._send({"end": outcome.report, "interrupted": self._interrupted})
+            reusable = not self._stop_requested and _output_files() == output
+            self._send({"end": outcome.report, "interrupted": self._interrupted, "reusable": reusable})
 
     def _run(self, grant: Json) -> Outcome:
         def progress(share: float, message: str) -> None:
@@ -96,19 +97,28 @@ class FunctionRunner:
             self._channel.sendall(line)
 
 
-def _print_traceback(error: BaseException) -> None:
-    """Leaves out the library's own frames above the function."""
-    frames = error.__traceback__
-    while frames is not None and frames.tb_frame.f_code.co_filename.startswith(_LIBRARY):
-        frames = frames.tb_next
-    _flush_output()
-    os.write(2, "".join(traceback.format_exception(type(error), error, frames)).encode(errors="backslashreplace"))
-
-
-def _flush_output() -> None:
+def _finish_output(failure: BaseException | None) -> None:
+    """The function may have closed the streams, which must not change how it has ended."""
     for stream in (sys.stdout, sys.stderr):
-        if stream is not None and not getattr(stream, "closed", False):
+        with contextlib.suppress(OSError, ValueError, AttributeError):
             stream.flush()
+    if failure is not None:
+        frames = failure.__traceback__
+        while frames is not None and frames.tb_frame.f_code.co_filename.startswith(_LIBRARY):
+            frames = frames.tb_next
+        text = "".join(traceback.format_exception(type(failure), failure, frames))
+        with contextlib.suppress(OSError):
+            os.write(2, text.encode(errors="backslashreplace"))
+
+
+def _output_files() -> list[int] | None:
+    """Identifies what standard output and error lead to; None if one is closed."""
+    if any(getattr(stream, "closed", False) for stream in (sys.stdout, sys.stderr)):
+        return None
+    try:
+        return [os.fstat(descriptor).st_ino for descriptor in (1, 2)]
+    except OSError:
+        return None
 
 
 def _end_with_worker(lifeline: int) -> None:

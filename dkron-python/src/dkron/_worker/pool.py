@@ -20,6 +20,7 @@ LOG = logging.getLogger("dkron")
 
 KILL_AFTER = 5.0
 _START_TIMEOUT = 300.0
+_START_WARNING = 30.0
 
 
 @dataclass(frozen=True)
@@ -35,10 +36,10 @@ class ChildPool:
     """For the main thread. It registers its pipes with the selector, each with a function that handles its events.
 
     A stopped or crashed run ends only once its process has, so its retry never runs beside it. `on_ready` gets what
-    a child has found in the application.
+    a child has found in the application, and says whether it may be used.
     """
 
-    def __init__(self, options: Options, selector: selectors.BaseSelector, on_ready: Callable[[Json], None]) -> None:
+    def __init__(self, options: Options, selector: selectors.BaseSelector, on_ready: Callable[[Json], bool]) -> None:
         self._options = options
         self._selector = selector
         self._on_ready = on_ready
@@ -117,7 +118,7 @@ class ChildPool:
         except OSError as error:
             self._start_failed(str(error))
             return
-        child.deadline = time.monotonic() + _START_TIMEOUT
+        child.deadline = child.started + _START_WARNING
         self._children[child.pid] = child
         self._selector.register(child.channel, selectors.EVENT_READ, lambda: self._read_messages(child))
         self._selector.register(child.output, selectors.EVENT_READ, lambda: self._read_output(child))
@@ -142,8 +143,12 @@ class ChildPool:
         child.deadline = attempt.began + (attempt.grant["timeout_ms"] / 1000 or math.inf)
 
     def _overdue(self, child: ChildProcess) -> None:
+        age = time.monotonic() - child.started
         if child.attempt is not None and not child.ending:
             self._stop(child, TIMED_OUT)
+        elif not child.ready and not child.ending and age < _START_TIMEOUT:
+            LOG.warning("a slot is idle: child %d has been importing %s for %d s", child.pid, self._options.target, age)
+            child.deadline += _START_WARNING
         else:
             self._kill(child)
 
@@ -186,10 +191,11 @@ class ChildPool:
                 child.attempt.set_progress(message["progress"], message["message"])
 
     def _ready(self, child: ChildProcess, hello: Json) -> None:
-        if not child.ending:
+        if not self._on_ready(hello):
+            self._kill(child)
+        elif not child.ending:
             child.ready, child.deadline = True, math.inf
             self.failed_starts, self._backoff, self._wanted = 0, pauses(1, 10), self._options.slots
-            self._on_ready(hello)
 
     def _function_ended(self, child: ChildProcess, attempt: Attempt, message: Json) -> None:
         self._read_output(child)
@@ -199,7 +205,7 @@ class ChildPool:
             return
         child.attempt, child.deadline = None, math.inf
         self._ended.append(attempt)
-        if message["interrupted"] or child.runs == self._options.max_runs_per_child:
+        if not message["reusable"] or child.runs == self._options.max_runs_per_child:
             self._retire(child)
 
     def _exited(self, child: ChildProcess, exit_code: int) -> None:

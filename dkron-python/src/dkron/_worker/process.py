@@ -4,10 +4,12 @@ import contextlib
 import json
 import math
 import os
+import secrets
 import signal
 import socket
 import subprocess
 import sys
+import time
 from collections import defaultdict
 from pathlib import Path
 
@@ -23,6 +25,7 @@ class ChildProcess:
     """Has a process group and pipes of its own, so that killing it disturbs no other child. For one thread."""
 
     def __init__(self, target: str) -> None:
+        self._marker = secrets.token_hex(16)
         with contextlib.ExitStack() as far_ends, contextlib.ExitStack() as own_ends:
             self.channel, far_channel = socket.socketpair()
             own_ends.enter_context(self.channel)
@@ -39,6 +42,7 @@ class ChildProcess:
                 stdin=subprocess.DEVNULL,
                 stdout=far_output,
                 stderr=far_output,
+                env=os.environ | {"_DKRON_CHILD": self._marker},
                 pass_fds=passed,
                 start_new_session=True,
             )
@@ -50,6 +54,7 @@ class ChildProcess:
         self.ending = False
         self.attempt: Attempt | None = None
         self.runs = 0
+        self.started = time.monotonic()
         self.deadline = math.inf
         self._groups = {self.pid}
         self._unread = b""
@@ -79,27 +84,31 @@ class ChildProcess:
 
     def interrupt(self) -> None:
         """Raises RunStopped in the function first, so that it cannot mistake the end of its programs for their own."""
-        self._groups |= _groups_below(self.pid)
+        self._find_groups()
         os.kill(self.pid, STOP_SIGNAL)
         self._signal_groups(signal.SIGTERM)
 
     def retire(self) -> None:
         """Lets an idle child exit by itself, with its exit handlers."""
-        self._groups |= _groups_below(self.pid)
+        self._find_groups()
         with contextlib.suppress(OSError):  # it has died already
             self.channel.shutdown(socket.SHUT_WR)
 
     def kill(self) -> None:
-        self._groups |= _groups_below(self.pid)
+        self._find_groups()
         self._signal_groups(signal.SIGKILL)
 
     def reaped(self, exit_code: int) -> None:
         """Ends the programs that it has left."""
         self._process.returncode = exit_code
+        self._find_groups()
         self._signal_groups(signal.SIGKILL)
 
     def close(self) -> None:
         self._descriptors.close()
+
+    def _find_groups(self) -> None:
+        self._groups |= _groups_below(self.pid, self._marker.encode())
 
     def _signal_groups(self, number: int) -> None:
         for group in self._groups:
@@ -120,13 +129,15 @@ def _read(descriptor: int) -> bytes | None:
     return data
 
 
-def _groups_below(root: int) -> set[int]:
-    """The process groups of a process's descendants, some of which may have left its own. Empty without /proc."""
+def _groups_below(root: int, marker: bytes) -> set[int]:
+    """The process groups of a process's descendants. Orphans are known by their environment. Empty without /proc."""
     children: defaultdict[int, list[tuple[int, int]]] = defaultdict(list)
-    for stat in Path("/proc").glob("[0-9]*"):
-        with contextlib.suppress(OSError, ValueError):  # it has ended meanwhile
-            _, parent, group = (stat / "stat").read_bytes().rpartition(b")")[2].split()[:3]
-            children[int(parent)].append((int(stat.name), int(group)))
+    for folder in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError, ValueError):  # it has ended meanwhile, or is another user's
+            _, parent, group = (folder / "stat").read_bytes().rpartition(b")")[2].split()[:3]
+            children[int(parent)].append((int(folder.name), int(group)))
+            if marker in (folder / "environ").read_bytes():
+                children[root].append((int(folder.name), int(group)))
     groups, pending = set(), [root]
     while pending:
         for pid, group_id in children.pop(pending.pop(), []):

@@ -36,6 +36,7 @@ class Supervisor:
         self._table = RunTable(options.slots, self._wake)
         self._pool = ChildPool(options, self._selector, self._connect)
         self._protocol: ProtocolClient | None = None
+        self._functions: list[str] = []
         self._error = ""
         self._wanted_stage = 0
         self._stage = 0
@@ -91,15 +92,21 @@ class Supervisor:
         self._error = self._error or error
         self._wake()
 
-    def _connect(self, hello: Json) -> None:
-        if self._protocol is None and self._stage == 0:
-            names = ", ".join(job["name"] for job in hello["jobs"])
-            LOG.info("worker starts app=%s slots=%d functions=%s", hello["app"], self._options.slots, names)
+    def _connect(self, hello: Json) -> bool:
+        """The first child's functions are registered. A later child that lacks one would fail its runs."""
+        names = [job["name"] for job in hello["jobs"]]
+        missing = [name for name in self._functions if name not in names]
+        if missing:
+            self._fail(f"the worker ends, since the code on disk no longer has {', '.join(missing)}; start it again")
+        elif self._protocol is None and self._stage == 0:
+            self._functions = names
+            LOG.info("worker starts app=%s slots=%d functions=%s", hello["app"], self._options.slots, ",".join(names))
             try:
                 self._protocol = ProtocolClient(hello, self._table, self._fail)
                 self._protocol.start()
             except ValueError as error:
                 self._fail(str(error))
+        return not missing
 
     def _advance(self) -> None:
         if self._child_exited:
