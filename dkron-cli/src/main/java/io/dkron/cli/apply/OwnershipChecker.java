@@ -44,7 +44,9 @@ public final class OwnershipChecker {
     private static Optional<Problem> problem(Change save) {
         Checked wanted = save.wanted().orElseThrow();
         Optional<String> claimant = wanted.source().pipeline();
-        Optional<String> owner = save.stored().flatMap(Definition::pipeline);
+        Optional<String> owner = save.stored()
+                .flatMap(Definition::pipeline)
+                .filter(pipeline -> JobSource.isStepName(save.name(), pipeline));
         if (save.stored().isPresent() && !owner.equals(claimant)) {
             return Optional.of(
                     new Problem(

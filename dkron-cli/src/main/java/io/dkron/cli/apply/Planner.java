@@ -78,7 +78,7 @@ public final class Planner {
         List<Fault> faults = new ArrayList<>();
         pipelines.forEach((name, first) -> {
             Set<String> removed = notInFiles(Map.of(JobSource.PIPELINE_KEY, name), files);
-            removed.removeIf(job -> !job.startsWith(name + "-")); // anybody can set the key in a job of their own
+            removed.removeIf(job -> !JobSource.isStepName(job, name));
             if (prune && labels.isEmpty()) {
                 going.addAll(removed);
             }

@@ -60,6 +60,11 @@ public final class JobSource {
         return job;
     }
 
+    /** Anybody can set {@link #PIPELINE_KEY} in a job of their own, so the name must fit too. */
+    public static boolean isStepName(String job, String pipeline) {
+        return job.startsWith(pipeline + "-");
+    }
+
     /** The pipeline that it was expanded from. */
     public Optional<String> pipeline() {
         return pipeline;

@@ -92,6 +92,15 @@ class ApplyPipelineTest extends CommandTest {
     }
 
     @Test
+    void aJobThatOnlyCopiedThePipelinesKeyIsNoStep() {
+        server.store("{\"name\":\"other\",\"schedule\":\"@daily\",\"metadata\":{\"dkron_pipeline\":\"p\"}}");
+
+        dkron("apply", "-f", file("j.yaml", "name: other\nschedule: '@hourly'")).ends(0);
+
+        assertThat(server.job("other").schedule()).isEqualTo("@hourly");
+    }
+
+    @Test
     void aJobFileNeitherTakesOverAStepNorMakesOne() {
         dkron("apply", "-f", pipeline("p", "a")).ends(0);
         String claim = "schedule: '@daily'\nmetadata: {dkron_pipeline: p}";
