@@ -162,6 +162,24 @@ class PipelineFilesIT {
         assertThat(folder).isEmptyDirectory();
     }
 
+    @Test
+    void theFoldedListCountsOnlyAToleratedFailureAsDone() throws IOException {
+        willMake("folded", "a", "b");
+        for (boolean allowed : List.of(true, false)) {
+            String steps = "steps: [{name: a, run: exit 1, allow_failure: " + allowed + "}, {name: b, run: echo}]";
+            Path file = Files.writeString(folder.resolve("folded.yaml"), "kind: pipeline\nname: folded\n" + steps);
+            expect(0, "apply", "-f", file.toString());
+
+            run("folded-a");
+
+            assertThat(api.get("/v1/jobs?fold&pipeline=folded-a")
+                            .json()
+                            .at("/0/pipeline/state")
+                            .asText())
+                    .isEqualTo(allowed ? "success" : "failed");
+        }
+    }
+
     private String pipeline(String firstScript, String... followers) throws IOException {
         StringBuilder text = new StringBuilder("kind: pipeline\nname: owned\nsteps:\n- name: a\n  run: |\n");
         text.append(firstScript.indent(4));

@@ -2,7 +2,9 @@ package io.dkron.jaxrs.api.job;
 
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobState;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.situation.SituationReader;
 import io.dkron.core.situation.SituationReason;
@@ -95,12 +97,22 @@ public final class SituationRenderer {
     /** For {@code ?fold}. */
     byte[] addPipelineTo(byte[] json, FoldedRow row) {
         Function<Job, SituationState> stateOf = job -> {
-            SituationReason reason = reader.orElseThrow().reasons(job).get(0);
-            return reason.code().equals(StepReason.TOLERATED) ? SituationState.SUCCESS : reason.state();
+            SituationState state = reader.orElseThrow().reasons(job).get(0).state();
+            boolean failed = state == SituationState.FAILED || state == SituationState.PARTIALLY_FAILED;
+            return failed && isTolerated(job) ? SituationState.SUCCESS : state;
         };
         return row.isPipeline()
                 ? withField(json, "pipeline", Rendered.json(out -> row.writeSummary(out, stateOf)))
                 : json;
+    }
+
+    /** A tolerated failure is an outcome that leaves nothing undone. */
+    private static boolean isTolerated(Job job) {
+        JobState state = job.state();
+        return job.definition().get(JobFields.ALLOW_FAILURE)
+                && state.lastOutcome()
+                        .filter(last -> state.lastUndone().map(last::isAfter).orElse(true))
+                        .isPresent();
     }
 
     private static byte[] withField(byte[] json, String name, byte[] value) {
