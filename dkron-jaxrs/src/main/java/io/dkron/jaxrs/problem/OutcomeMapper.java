@@ -31,7 +31,9 @@ public final class OutcomeMapper {
                     (call, o) -> ProblemAnswers.of(call, ProblemType.FORBIDDEN, forbidden(call, o))),
             response(Outcome.Unavailable.class, OutcomeMapper::unavailable),
             problem(Outcome.HasDependents.class, ProblemType.HAS_DEPENDENTS, OutcomeMapper::dependents),
-            problem(Outcome.RevisionMismatch.class, ProblemType.VERSION_MISMATCH, OutcomeMapper::revision),
+            response(
+                    Outcome.RevisionMismatch.class,
+                    (call, o) -> ProblemAnswers.of(call, ProblemType.VERSION_MISMATCH, revision(call, o))),
             problem(
                     Outcome.KeyReused.class,
                     ProblemType.KEY_REUSE,
@@ -120,9 +122,13 @@ public final class OutcomeMapper {
                         : names(refusal.dependents()) + ". Delete them first, or all with ?cascade=true.");
     }
 
-    private static String revision(Outcome.RevisionMismatch refusal) {
+    private static String revision(Call call, Outcome.RevisionMismatch refusal) {
         return refusal.job()
-                .map(job -> "Job " + job.name() + " has revision " + job.state().revision() + " now.")
+                .map(job -> call.header(Headers.JOB_UID)
+                                .orElse(job.state().uid())
+                                .equals(job.state().uid())
+                        ? "Job " + job.name() + " has revision " + job.state().revision() + " now."
+                        : "Job " + job.name() + " was deleted and created again.")
                 .orElse("There is no such job.");
     }
 

@@ -135,9 +135,12 @@ public final class Reports {
                 : execution.key().original().equals(report.key().original());
     }
 
-    /** The node only knows of a cancellation. A run that ended in another way before that keeps its result. */
+    /** The node only knows of a cancellation or a time limit. A run that ended in another way before that keeps its result. */
     private static RunReport asTimeout(RunReport report, Execution execution) {
-        if (report.state() != ExecutionState.CANCELLED || !ChainTimeoutEnforcer.hasStopped(execution)) {
+        boolean byLeader = report.state() == ExecutionState.CANCELLED && ChainTimeoutEnforcer.hasStopped(execution);
+        boolean byNode = report.termination().isAnyOf(Termination.Reason.TIMEOUT)
+                && execution.input().context().hasExpired(report.finishedAt());
+        if (!byLeader && !byNode) {
             return report;
         }
         return new RunReport(
@@ -150,7 +153,7 @@ public final class Reports {
                 "stopped: its chain_timeout has passed",
                 report.output(),
                 report.lost(),
-                Termination.of(Termination.Reason.TIMEOUT),
+                byNode ? report.termination() : Termination.of(Termination.Reason.TIMEOUT),
                 report.result(),
                 report.details());
     }
