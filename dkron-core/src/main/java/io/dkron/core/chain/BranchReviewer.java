@@ -4,49 +4,65 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
- * Keeps a resume from judging one branch by today's condition and the others by those before an edit, which could leave all of
- * them out (protocol P52). Pure.
+ * Judges the steps of a chain run by today's {@code when}. If one branch were judged after an edit and the others before it, all
+ * could be left out, and the chain run would succeed without its work (protocol P52). Pure.
+ *
+ * @param jobs empty for a step whose job was deleted
  */
-record BranchReviewer(ChainRunRecords chain, ResumePlan.JobLookup jobs) {
+public record BranchReviewer(
+        ChainRun run, Function<JobName, Optional<ChainStep>> steps, Function<ChainStep, Optional<Job>> jobs) {
 
-    /** The untaken branches whose conditions hold today, if one of these steps is no longer needed. */
-    List<ChainStep> takenInsteadOf(List<ChainStep> restarted) {
-        List<ChainStep> untaken = chain.steps().stream()
+    /**
+     * The untaken branches of the same fork whose conditions no longer leave them out.
+     *
+     * @param reason why {@code when} leaves this step out
+     * @param all the steps of the chain run
+     */
+    public List<ChainStep> takenInsteadOf(ChainStep leftOut, StepReason reason, Collection<ChainStep> all) {
+        return all.stream()
                 .filter(step ->
                         step.status().isNotNeeded() && step.reason().code().equals(StepReason.WHEN))
+                .filter(step -> definition(step)
+                        .filter(job -> isOfFork(job, reason) && isNeeded(job, step))
+                        .isPresent())
+                .filter(step -> !Lineage.reachable(List.of(leftOut.job()), this::parents)
+                        .contains(step.job()))
                 .toList();
-        if (untaken.isEmpty() || restarted.stream().noneMatch(this::isLeftOut)) {
-            return List.of();
-        }
-        return untaken.stream().filter(this::wouldStart).toList();
     }
 
-    private boolean isLeftOut(ChainStep step) {
-        return jobs.of(step)
-                .flatMap(job -> whyNot(job.definition(), step))
-                .filter(reason -> reason.code().equals(StepReason.WHEN))
-                .isPresent();
+    /** Why {@code when} would keep the step from starting now. */
+    public Optional<StepReason> whyNot(ChainStep step) {
+        return definition(step).flatMap(job -> whyNot(job, step));
     }
 
-    private boolean wouldStart(ChainStep step) {
-        return jobs.of(step)
-                .map(Job::definition)
-                .filter(job -> JoinRule.elsewhere(job.needs(), endsFor(job, step))
+    private static boolean isOfFork(JobDefinition job, StepReason reason) {
+        return reason.parents().isEmpty()
+                ? job.isSet(JobFields.WHEN)
+                : job.parents().containsAll(reason.parents());
+    }
+
+    /** A step whose key is missing is needed too, since it has to fail. */
+    private boolean isNeeded(JobDefinition job, ChainStep step) {
+        return whyNot(job, step)
+                        .filter(why -> why.code().equals(StepReason.WHEN))
+                        .isEmpty()
+                && JoinRule.elsewhere(job.needs(), endsFor(job, step))
                                 .judge(job.get(JobFields.JOIN), Map.of())
                                 .state()
-                        == StepState.READY)
-                .filter(job -> whyNot(job, step).isEmpty())
-                .isPresent();
+                        == StepState.READY;
     }
 
     private Optional<StepReason> whyNot(JobDefinition job, ChainStep step) {
-        Map<String, String> inherited = new TreeMap<>(chain.run().origin().params());
+        Map<String, String> inherited = new TreeMap<>(run.origin().params());
         inherited
                 .keySet()
                 .removeIf(name -> job.get(JobFields.PARAMS).stream()
@@ -57,9 +73,20 @@ record BranchReviewer(ChainRunRecords chain, ResumePlan.JobLookup jobs) {
     private Map<JobName, ParentEnd> endsFor(JobDefinition job, ChainStep step) {
         Map<JobName, ParentEnd> ends = new TreeMap<>(step.joined());
         job.parents()
-                .forEach(parent -> chain.step(parent)
+                .forEach(parent -> steps.apply(parent)
                         .filter(own -> own.state().ended() && own.state() != StepState.DEFERRED)
                         .ifPresent(own -> ends.putIfAbsent(parent, own.end())));
         return ends;
+    }
+
+    private List<JobName> parents(JobName job) {
+        return steps.apply(job)
+                .flatMap(this::definition)
+                .map(JobDefinition::parents)
+                .orElse(List.of());
+    }
+
+    private Optional<JobDefinition> definition(ChainStep step) {
+        return jobs.apply(step).map(Job::definition);
     }
 }

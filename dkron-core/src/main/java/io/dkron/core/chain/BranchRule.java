@@ -31,6 +31,12 @@ public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
         return end.meets(need.on()) && (need.when().isEmpty() || hasReported);
     }
 
+    /** Whether it depends on {@code when} whether the job starts after its parents. */
+    public static boolean appliesTo(JobDefinition job) {
+        return job.isSet(JobFields.WHEN)
+                || job.needs().stream().anyMatch(need -> !need.when().isEmpty());
+    }
+
     /** A result that is too large to judge fails the job later, for that reason. */
     static boolean holds(Need need, ParentEnd end) {
         return end.oversized()

@@ -50,27 +50,13 @@ public record ResumePlan(List<ChainStep> restart, List<ChainStep> reset) {
 
     /** @param caller only the jobs that it may run are restarted */
     public static ResumePlan of(ChainRunRecords chain, Optional<JobName> from, JobLookup jobs, Caller caller) {
-        Predicate<ChainStep> mayStart = step -> jobs.of(step)
-                .filter(job -> !job.definition().disabled()
-                        && !isSuspended(chain.run(), job, jobs)
-                        && caller.may(Role.RUN, job.definition()))
-                .isPresent();
-        ResumePlan plan =
-                of(chain, from, jobs, wanted(chain, from, jobs).filter(mayStart).toList());
-        List<ChainStep> taken = new BranchReviewer(chain, jobs).takenInsteadOf(plan.restart());
-        return taken.isEmpty()
-                ? plan
-                : of(
-                        chain,
-                        from,
-                        jobs,
-                        Stream.concat(plan.restart().stream(), taken.stream().filter(mayStart))
-                                .distinct()
-                                .toList());
-    }
-
-    private static ResumePlan of(
-            ChainRunRecords chain, Optional<JobName> from, JobLookup jobs, List<ChainStep> broken) {
+        List<ChainStep> broken = wanted(chain, from, jobs)
+                .filter(step -> jobs.of(step)
+                        .filter(job -> !job.definition().disabled()
+                                && !isSuspended(chain.run(), job, jobs)
+                                && caller.may(Role.RUN, job.definition()))
+                        .isPresent())
+                .toList();
         Map<JobName, ChainStep> byJob =
                 chain.steps().stream().collect(Collectors.toMap(ChainStep::job, Function.identity()));
         Function<JobName, Collection<JobName>> followers = parent -> jobs.dependents().apply(parent).stream()

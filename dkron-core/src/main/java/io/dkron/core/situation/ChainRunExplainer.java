@@ -2,10 +2,12 @@ package io.dkron.core.situation;
 
 import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.chain.BlockerRule;
+import io.dkron.core.chain.BranchReviewer;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ResumePlan;
+import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -15,6 +17,7 @@ import io.dkron.core.problem.Validated;
 import io.dkron.core.verdict.ResumePreparer;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.core.verdict.VerdictState;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +56,41 @@ public final class ChainRunExplainer {
         }
         ChainRunRecords records = forResume(new ChainRunRecords(run, List.copyOf(steps)));
         return plan(records).restart().stream().map(ChainStep::job).toList();
+    }
+
+    /**
+     * What today's conditions change in this caller's resume.
+     *
+     * @param records prepared, and with their results
+     */
+    public List<String> branchWarnings(ChainRunRecords records, Optional<JobName> from) {
+        ResumePlan plan = from.isPresent() ? ResumePlan.of(records, from, jobs, facts.caller()) : plan(records);
+        List<ChainStep> again =
+                Stream.concat(plan.restart().stream(), plan.reset().stream()).toList();
+        Map<JobName, ChainStep> kept = new HashMap<>();
+        records.steps().forEach(step -> kept.put(step.job(), step));
+        again.forEach(step -> kept.put(step.job(), step.become(StepState.WAITING, StepReason.NONE)));
+        BranchReviewer reviewer =
+                new BranchReviewer(records.run(), job -> Optional.ofNullable(kept.get(job)), jobs::of);
+        List<String> warnings = new ArrayList<>();
+        for (ChainStep step : again) {
+            reviewer.whyNot(step).filter(why -> facts.isVisible(step.job())).ifPresent(why -> {
+                boolean leftOut = why.code().equals(StepReason.WHEN);
+                List<JobName> taken = leftOut
+                        ? reviewer.takenInsteadOf(step, why, kept.values()).stream()
+                                .map(ChainStep::job)
+                                .toList()
+                        : List.of();
+                if (!taken.isEmpty() || plan.restart().contains(step)) {
+                    warnings.add(step.job() + (leftOut ? " is left out" : " fails without a start")
+                            + " in the chain run " + records.run().id()
+                            + (taken.isEmpty() ? "" : ", which takes the branch of " + facts.names(taken) + " instead")
+                            + ": "
+                            + why.visibleTo(facts::isVisible).describe(facts.names(why.parents())));
+                }
+            });
+        }
+        return warnings;
     }
 
     /** The records with the later runs for the same instant. */

@@ -100,13 +100,6 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
                 .findFirst();
     }
 
-    /** Whether it depends on {@code when} whether the job starts after its parents. */
-    boolean hasValueCondition() {
-        return job.definition().isSet(JobFields.WHEN)
-                || job.definition().needs().stream()
-                        .anyMatch(need -> !need.when().isEmpty());
-    }
-
     /** The parents that have to run before the job can, although the work had ended without them. */
     Stream<Verdict> added() {
         return needsAny() && met().anyMatch(parent -> !parent.isAdded())

@@ -2,6 +2,7 @@ package io.dkron.core.verdict;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
+import io.dkron.core.chain.BranchRule;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
@@ -157,7 +158,7 @@ public final class RepairPlanner {
         reached.add(verdict);
         if (isFollowing) {
             follows.add(verdict);
-            if (parents.hasValueCondition() || parents.all().anyMatch(conditional::contains)) {
+            if (BranchRule.appliesTo(job.definition()) || parents.all().anyMatch(conditional::contains)) {
                 conditional.add(verdict);
             }
         }

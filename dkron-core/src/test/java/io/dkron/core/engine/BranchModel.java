@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -71,7 +72,11 @@ final class BranchModel {
     final Map<String, Instant> deadlines = new HashMap<>();
     final Set<String> everRan = new HashSet<>();
     private final List<String> starts = new ArrayList<>();
+    private final TreeSet<String> ready = new TreeSet<>();
     private Optional<Instant> timedFrom = Optional.empty();
+
+    /** Whether a branch was reopened above a running step. The model does not say what follows. */
+    boolean overtaken;
 
     BranchModel(Map<String, Step> steps, boolean dry) {
         this.steps = steps;
@@ -90,22 +95,39 @@ final class BranchModel {
     void restart(List<String> wanted, boolean timed, Instant now) {
         timedFrom = timed ? Optional.of(now) : Optional.empty();
         Set<String> jobs = new LinkedHashSet<>(wanted);
-        jobs.removeAll(below(jobs));
-        if (jobs.stream()
-                .anyMatch(job -> refusal(job)
-                        .filter(cell -> cell.state() == State.NOT_NEEDED)
-                        .isPresent())) {
-            jobs(State.NOT_NEEDED::equals).stream()
-                    .filter(job -> !cells.get(job).chosenBy().equals(WITH_PARENTS))
-                    .filter(job -> !required(job).isEmpty()
-                            && required(job).stream().allMatch(this::isMet)
-                            && refusal(job).isEmpty())
-                    .forEach(jobs::add);
-        }
         Set<String> below = below(jobs);
         below.forEach(job -> cells.put(job, Cell.of(State.PENDING)));
-        jobs.stream().filter(job -> !below.contains(job)).forEach(job -> cells.put(job, byValues(job, now)));
+        jobs.removeAll(below);
+        jobs.forEach(job -> cells.put(job, Cell.of(State.PENDING)));
+        ready.addAll(jobs);
         advance(now);
+    }
+
+    /** The untaken branches of the job's fork that an edit has made needed, if the job is left out. */
+    private List<String> takenInsteadOf(String job) {
+        return refusal(job).filter(cell -> cell.state() == State.NOT_NEEDED).stream()
+                .flatMap(cell -> jobs(State.NOT_NEEDED::equals).stream()
+                        .filter(other -> cell.chosenBy().isEmpty()
+                                ? steps.get(other).onlyDry().isPresent()
+                                : steps.get(other).edges().stream()
+                                        .anyMatch(edge -> edge.parent().equals(cell.chosenBy()))))
+                .filter(other -> !cells.get(other).chosenBy().equals(WITH_PARENTS)
+                        && !below(Set.of(other)).contains(job))
+                .filter(other ->
+                        !required(other).isEmpty() && required(other).stream().allMatch(this::isMet))
+                .filter(other -> refusal(other)
+                        .filter(cell -> cell.state() == State.NOT_NEEDED)
+                        .isEmpty())
+                .toList();
+    }
+
+    private void reopen(List<String> branches) {
+        Set<String> below = below(Set.copyOf(branches));
+        overtaken |= below.stream().anyMatch(job -> state(job) == State.RUNNING);
+        below.forEach(job -> cells.put(job, Cell.of(State.PENDING)));
+        branches.forEach(job -> cells.put(job, Cell.of(State.PENDING)));
+        ready.addAll(branches);
+        ready.removeAll(below);
     }
 
     private Set<String> below(Set<String> jobs) {
@@ -146,10 +168,16 @@ final class BranchModel {
             boolean parentsEnded = step.edges().stream()
                     .map(edge -> state(edge.parent()))
                     .noneMatch(state -> state == State.PENDING || state == State.RUNNING);
-            if (state(job) == State.PENDING && parentsEnded) {
+            if (state(job) == State.PENDING && parentsEnded && !ready.contains(job)) {
                 cells.put(job, byParents(job, now));
             }
         });
+        if (!ready.isEmpty()) {
+            String job = ready.pollFirst();
+            reopen(takenInsteadOf(job));
+            cells.put(job, byValues(job, now));
+            advance(now);
+        }
     }
 
     private List<Edge> required(String job) {
@@ -170,9 +198,14 @@ final class BranchModel {
         if (unmet.stream().anyMatch(edge -> !state(edge.parent()).isDone())) {
             return Cell.of(State.NOT_REACHED);
         }
-        return required.isEmpty() || !unmet.isEmpty()
-                ? new Cell(State.NOT_NEEDED, -1, Optional.empty(), WITH_PARENTS)
-                : byValues(job, now);
+        if (required.isEmpty() || !unmet.isEmpty()) {
+            return new Cell(State.NOT_NEEDED, -1, Optional.empty(), WITH_PARENTS);
+        }
+        if (takenInsteadOf(job).isEmpty()) {
+            return byValues(job, now);
+        }
+        ready.add(job);
+        return Cell.of(State.PENDING);
     }
 
     private boolean isMet(Edge edge) {

@@ -60,7 +60,21 @@ final class BranchSimulation {
         dry = random.nextBoolean();
     }
 
-    void run() {
+    /** Returns false if it ends early, in a state that {@link BranchTest} covers instead. */
+    boolean run() {
+        try {
+            runDays();
+            return true;
+        } catch (BeyondModelException e) {
+            return false;
+        }
+    }
+
+    private static final class BeyondModelException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    private void runDays() {
         definePipeline();
         for (int day = 2; day <= 6; day++) {
             days.put(day, new BranchModel(steps, dry));
@@ -330,6 +344,9 @@ final class BranchSimulation {
 
     private void takeOrders(int day) {
         BranchModel model = days.get(day);
+        if (model.overtaken) {
+            throw new BeyondModelException();
+        }
         assertThat(bench.orders.stream()
                         .map(order -> order.job().value())
                         .sorted()

@@ -3,7 +3,10 @@ package io.dkron.core.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.engine.BranchModel.State;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
@@ -19,16 +22,22 @@ class BranchSimulationTest {
     void p52EachStepStartsStopsAndCountsAsTheModelSays() {
         long first = Long.getLong("dkron.tests.seed", 1);
         Set<State> seen = EnumSet.of(State.PENDING, State.RUNNING);
+        List<Boolean> finished = new ArrayList<>();
         SoftAssertions seeds = new SoftAssertions();
 
         for (long seed = first; seed < first + Integer.getInteger("dkron.branch.seeds", 10); seed++) {
             BranchSimulation simulation = new BranchSimulation(seed);
-            seeds.assertThatCode(simulation::run).as("seed " + seed).doesNotThrowAnyException();
+            seeds.assertThatCode(() -> finished.add(simulation.run()))
+                    .as("seed " + seed)
+                    .doesNotThrowAnyException();
             seen.addAll(simulation.seen);
         }
 
         seeds.assertThatCode(new BranchSimulation(RARE_SEED)::run).doesNotThrowAnyException();
         seeds.assertAll();
+        int early = Collections.frequency(finished, false);
+        System.out.println("seeds that ended early: " + early);
+        assertThat(early).isLessThanOrEqualTo(1 + finished.size() / 10);
         assertThat(seen).containsExactlyInAnyOrder(State.values());
     }
 }

@@ -141,6 +141,7 @@ record FollowerStarter(
     private boolean start(OpenChainRun chain, JobEntry entry, ChainStep step, PendingRun run, Instant now) {
         Map<JobName, ParentEnd> ends = new TreeMap<>(ParentLocator.ended(chain, step.needs()));
         ends.putAll(step.joined());
+        boolean isRestart = chain.step(entry.name()).map(ChainStep::state).equals(Optional.of(StepState.READY));
         // Written before the run: a large group is stored in parts, and the step and the join belong to the first.
         chains.record(chain, step.become(StepState.QUEUED, StepReason.NONE));
         RunInput plain = inputs.inputOf(chain, entry); // inherits from the ends that the step has joined
@@ -151,7 +152,9 @@ record FollowerStarter(
                     .mapToLong(parent -> numbered.get(parent).group())
                     .findFirst()
                     .orElse(0);
-            leaveOut(chain, entry, step.notNeeded(refusal.get(), group), now);
+            if (settleFork(chain, step, refusal.get(), isRestart)) {
+                leaveOut(chain, entry, step.notNeeded(refusal.get(), group), now);
+            }
             return true;
         } else if (refusal.isPresent() && !isInactive(entry, run.withInput(plain), now)) {
             chains.record(chain, step.become(StepState.FAILED, refusal.get()));
@@ -171,6 +174,23 @@ record FollowerStarter(
         }
         return !(admission.submit(entry, run.withInput(InputResolver.withParents(input, entry, ends)), now)
                 instanceof AdmissionResult.Skipped);
+    }
+
+    /**
+     * Returns false if the step has to be started again before it is left out. A first judgement can be part of a parent's commit,
+     * which has no room for the steps of other branches.
+     */
+    private boolean settleFork(OpenChainRun chain, ChainStep step, StepReason reason, boolean isRestart) {
+        BranchReopener reopener = new BranchReopener(parents.jobs(), chains, writes);
+        List<ChainStep> taken = reopener.takenInsteadOf(chain, step, reason);
+        if (taken.isEmpty()) {
+            return true;
+        }
+        chains.put(chain, step.become(StepState.READY, StepReason.NONE)); // a new leader goes on from here
+        if (isRestart) {
+            reopener.reopen(chain, taken);
+        }
+        return isRestart;
     }
 
     /** A job that is switched off is skipped, and does not fail. */

@@ -43,6 +43,7 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -178,7 +179,9 @@ public class ChainRunsResource {
         if (refusal.isPresent()) {
             return CompletableFuture.completedStage(OutcomeMapper.of(call, refusal.get()));
         }
-        List<String> warnings = view.resumeWarnings(from);
+        ChainRunRecords records = records(view.run());
+        List<String> warnings = new ArrayList<>(view.resumeWarnings(from));
+        warnings.addAll(situations.chainRunExplainer(call.caller()).branchWarnings(records, from));
         if (call.query().flag("dry_run")) {
             List<String> restarts = from.map(List::of).orElseGet(view::plannedRestarts).stream()
                     .filter(job -> from.isEmpty()
@@ -192,7 +195,7 @@ public class ChainRunsResource {
                             .build());
         }
         Request request = Headers.request(call);
-        CompletionStage<Outcome> resumed = chains.resume(request, records(view.run()), from);
+        CompletionStage<Outcome> resumed = chains.resume(request, records, from);
         return Failures.answered(call, resumed.thenApply(outcome -> {
             if (outcome instanceof Outcome.Invalid invalid) {
                 throw ApiProblem.fields(ProblemType.VALIDATION, invalid.problems());

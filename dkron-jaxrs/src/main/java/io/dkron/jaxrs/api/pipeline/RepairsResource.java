@@ -1,6 +1,7 @@
 package io.dkron.jaxrs.api.pipeline;
 
 import io.dkron.core.access.Role;
+import io.dkron.core.chain.BranchRule;
 import io.dkron.core.engine.Request;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.feature.Feature;
@@ -10,6 +11,7 @@ import io.dkron.core.problem.Problem;
 import io.dkron.core.situation.ChainRunExplainer;
 import io.dkron.core.time.Rfc3339;
 import io.dkron.core.verdict.RepairPlan;
+import io.dkron.core.verdict.ResumePreparer;
 import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.jaxrs.access.JobVisibility;
@@ -111,7 +113,7 @@ public class RepairsResource {
         if (!plan.startedJobs().isEmpty()) { // so that a dry run does not promise what the leader would refuse
             FeatureCheck.requireSupport(cluster, features(plan, verdicts));
         }
-        RepairView view = new RepairView(plan, addedAndLeft(selected, plan, verdicts), warnings(call, plan));
+        RepairView view = new RepairView(plan, addedAndLeft(selected, plan, verdicts), warnings(call, plan, verdicts));
         if (call.query().flag("dry_run")) {
             return CompletableFuture.completedStage(
                     call.ok(Json.write(view.planned())).build());
@@ -145,7 +147,7 @@ public class RepairsResource {
         return hasOtherZone ? Set.of(Feature.REPAIRS, Feature.OUTCOMES) : Set.of(Feature.REPAIRS);
     }
 
-    private List<String> warnings(Call call, RepairPlan plan) {
+    private List<String> warnings(Call call, RepairPlan plan, VerdictReader verdicts) {
         JobVisibility sight = JobVisibility.of(call, jobs);
         ChainRunExplainer explainer = situations.chainRunExplainer(call.caller());
         Stream<String> ofResumes = plan.resumes().stream()
@@ -167,6 +169,19 @@ public class RepairsResource {
                                                 .map(Verdict::at)
                                                 .toList())
                                 .stream());
-        return Stream.concat(ofResumes, ofBackfills).distinct().toList();
+        // Spares other pipelines a second reading of each chain run.
+        boolean hasConditions = Stream.concat(plan.starts(), plan.follows().stream())
+                .map(Verdict::job)
+                .distinct()
+                .flatMap(job -> jobs.find(job).stream())
+                .anyMatch(found -> BranchRule.appliesTo(found.job().definition()));
+        Stream<String> ofBranches = (hasConditions ? plan.resumes() : List.<RepairPlan.Resume>of())
+                .stream()
+                        .map(resume -> new ResumePreparer(verdicts).prepare(resume, chains.stored()::records))
+                        .flatMap(records -> explainer.branchWarnings(records, Optional.empty()).stream());
+        return Stream.of(ofResumes, ofBranches, ofBackfills)
+                .flatMap(each -> each)
+                .distinct()
+                .toList();
     }
 }
