@@ -1,5 +1,6 @@
 """The runs that a worker holds, from the offer until a server has their end."""
 
+import math
 import secrets
 import threading
 import time
@@ -9,6 +10,10 @@ from dkron._values import Json
 from dkron._worker.attempt import Attempt
 
 MAX_BATCH = 500
+
+# Short runs that began together are reported together: a request and its commit take far longer than this wait.
+_LINGER = 0.002
+_SHORT_RUN = 0.01
 
 
 class RunTable:
@@ -87,11 +92,15 @@ class RunTable:
 
     def await_ends(self, until: float) -> list[Attempt]:
         """Waits until an end is due to be reported, or until this time. Those that have waited longest come first."""
+        linger_until = math.inf
         with self._lock:
             while True:
                 now = time.monotonic()
                 ends = sorted(self._ended.values(), key=lambda end: end.report_due)
                 next_due = min(until, ends[0].report_due) if ends else until
+                if ends and next_due <= now and any(now - run.began < _SHORT_RUN for run in self._running.values()):
+                    linger_until = min(linger_until, now + _LINGER)
+                    next_due = linger_until
                 if next_due <= now:
                     return [end for end in ends if end.report_due <= now]
                 self._reportable.wait(next_due - now)
