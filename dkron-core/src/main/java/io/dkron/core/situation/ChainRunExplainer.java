@@ -74,23 +74,23 @@ public final class ChainRunExplainer {
                 new BranchReviewer(records.run(), job -> Optional.ofNullable(kept.get(job)), jobs::of);
         List<String> warnings = new ArrayList<>();
         for (ChainStep step : again) {
-            reviewer.whyNot(step).filter(why -> facts.isVisible(step.job())).ifPresent(why -> {
-                boolean leftOut = why.code().equals(StepReason.WHEN);
-                List<JobName> taken = leftOut
-                        ? reviewer.takenInsteadOf(step, why, kept.values()).stream()
-                                .map(ChainStep::job)
-                                .toList()
-                        : List.of();
-                if (!taken.isEmpty() || plan.restart().contains(step)) {
-                    warnings.add(step.job() + (leftOut ? " is left out" : " fails without a start")
-                            + " in the chain run " + records.run().id()
-                            + (taken.isEmpty() ? "" : ", which takes the branch of " + facts.names(taken) + " instead")
-                            + ": "
-                            + why.visibleTo(facts::isVisible).describe(facts.names(why.parents())));
-                }
-            });
+            Optional<StepReason> why = facts.isVisible(step.job()) ? reviewer.whyNot(step) : Optional.empty();
+            List<ChainStep> taken = why.filter(reason -> reason.code().equals(StepReason.WHEN))
+                    .map(reason -> reviewer.takenInsteadOf(step, reason, kept.values()))
+                    .orElse(List.of());
+            if (why.isPresent() && (!taken.isEmpty() || plan.restart().contains(step))) {
+                warnings.add(branchWarning(records.run(), step, why.get(), taken));
+            }
         }
         return warnings;
+    }
+
+    private String branchWarning(ChainRun run, ChainStep step, StepReason why, List<ChainStep> taken) {
+        String others = facts.names(taken.stream().map(ChainStep::job).toList());
+        return step.job() + (why.code().equals(StepReason.WHEN) ? " is left out" : " fails without a start")
+                + " in the chain run " + run.id()
+                + (taken.isEmpty() ? "" : ", which takes the branch of " + others + " instead") + ": "
+                + why.visibleTo(facts::isVisible).describe(facts.names(why.parents()));
     }
 
     /** The records with the later runs for the same instant. */

@@ -163,6 +163,27 @@ class BranchTest {
                 .containsExactly("not_needed when", "success", "success");
     }
 
+    @Test
+    void p52BranchesThatInheritFromAnotherChainRunDoNotReopenEachOther() {
+        runs.save("extract", daily(2), "'params':{'dry':{'default':'no'}}");
+        runs.save("rates", daily(3));
+        for (String job : List.of("left", "right")) {
+            runs.save(
+                    job,
+                    "'needs':[{'job':'extract'},{'job':'rates'}]",
+                    "'params':{'dry':{'default':'yes','inherit':true}},'when':{'dry':'yes'}");
+        }
+        passUntil(2, 2);
+        chains.succeed("extract");
+        passUntil(2, 3);
+
+        chains.succeed("rates");
+
+        assertThat(bench.orders).isEmpty();
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+        assertThat(chains.step("right").status().isNotNeeded()).isTrue();
+    }
+
     private List<String> branchWarnings() {
         return pipeline.explainer().branchWarnings(chains.stored.records(chains.newest()), Optional.empty());
     }

@@ -139,8 +139,7 @@ record FollowerStarter(
 
     /** Submits the run, with the results of the parents that have ended. Returns false if its work stays undone. */
     private boolean start(OpenChainRun chain, JobEntry entry, ChainStep step, PendingRun run, Instant now) {
-        Map<JobName, ParentEnd> ends = new TreeMap<>(ParentLocator.ended(chain, step.needs()));
-        ends.putAll(step.joined());
+        Map<JobName, ParentEnd> ends = endsOf(chain, step);
         boolean isRestart = chain.step(entry.name()).map(ChainStep::state).equals(Optional.of(StepState.READY));
         // Written before the run: a large group is stored in parts, and the step and the join belong to the first.
         chains.record(chain, step.become(StepState.QUEUED, StepReason.NONE));
@@ -182,7 +181,9 @@ record FollowerStarter(
      */
     private boolean settleFork(OpenChainRun chain, ChainStep step, StepReason reason, boolean isRestart) {
         BranchReopener reopener = new BranchReopener(parents.jobs(), chains, writes);
-        List<ChainStep> taken = reopener.takenInsteadOf(chain, step, reason);
+        List<ChainStep> taken = reopener.takenInsteadOf(chain, step, reason).stream()
+                .filter(branch -> isNeeded(chain, branch))
+                .toList();
         if (taken.isEmpty()) {
             return true;
         }
@@ -191,6 +192,21 @@ record FollowerStarter(
             reopener.reopen(chain, taken);
         }
         return isRestart;
+    }
+
+    /** By the very inputs that its start would get. Two branches that were left out again would reopen each other for ever. */
+    private boolean isNeeded(OpenChainRun chain, ChainStep branch) {
+        JobEntry entry = parents.jobs().find(branch).orElseThrow();
+        return new BranchRule(entry.definition(), endsOf(chain, branch))
+                .whyNot(inputs.inputOf(chain, entry).params())
+                .filter(why -> why.code().equals(StepReason.WHEN))
+                .isEmpty();
+    }
+
+    private static Map<JobName, ParentEnd> endsOf(OpenChainRun chain, ChainStep step) {
+        Map<JobName, ParentEnd> ends = new TreeMap<>(ParentLocator.ended(chain, step.needs()));
+        ends.putAll(step.joined());
+        return ends;
     }
 
     /** A job that is switched off is skipped, and does not fail. */
