@@ -17,6 +17,7 @@ import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.RepairPlanner;
 import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
+import io.dkron.core.verdict.VerdictState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -362,6 +363,15 @@ final class BranchSimulation {
                             "DKRON_PREVIOUS_SCHEDULED_AT", march(day - 1, 2).toString());
             model.parentStates(order.job().value()).forEach((parent, state) -> {
                 String name = parent.toUpperCase(Locale.ROOT);
+                // A resume takes over a success that is still valid, also of a step that its chain run has not reached.
+                if (model.state(parent) == State.NOT_REACHED
+                        && model.everRan.contains(parent)
+                        && Set.of("success", "tolerated").contains(variables.get("DKRON_PARENT_" + name))) {
+                    assertThat(pipeline.verdict(parent, day).state())
+                            .as(this::history)
+                            .isEqualTo(VerdictState.SUCCESS);
+                    return;
+                }
                 assertThat(variables.get("DKRON_PARENT_" + name))
                         .as(() -> history() + "\n" + name + " for " + order.job())
                         .isEqualTo(state);
@@ -395,9 +405,16 @@ final class BranchSimulation {
         State state = model.state(job);
         boolean isHandler = job.startsWith("on-");
         if (state == State.NOT_REACHED) {
+            // If the earlier runs of its unreached parents show, an untaken one alone decides.
+            List<Edge> edges = steps.get(job).edges();
+            boolean untaken =
+                    edges.stream().anyMatch(edge -> !edge.optional() && model.state(edge.parent()) == State.NOT_NEEDED)
+                            && edges.stream()
+                                    .map(Edge::parent)
+                                    .allMatch(parent -> model.state(parent).isDone() || model.everRan.contains(parent));
             return model.everRan.contains(job)
                     ? Set.of("not_reached", "not_needed", "stale", "success", "tolerated", "failed")
-                    : isHandler ? Set.of("not_needed", "not_reached") : Set.of("not_reached");
+                    : isHandler || untaken ? Set.of("not_needed", "not_reached") : Set.of("not_reached");
         }
         if (job.equals("on-always")
                 && state.goesOn()
