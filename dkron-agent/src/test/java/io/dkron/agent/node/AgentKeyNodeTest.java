@@ -117,8 +117,13 @@ class AgentKeyNodeTest {
             return "127.0.0.1:" + gossip.self().member().port();
         }
 
+        /** A node that joins can have its welcome before the other side lists it. */
         RemoteMember member(String name) {
-            Member found = gossip.named(name).orElseThrow().member();
+            Member found = await("the leader to know " + name)
+                    .atMost(PATIENCE)
+                    .until(() -> gossip.named(name), Optional::isPresent)
+                    .orElseThrow()
+                    .member();
             return new RemoteMember(clients.channel(RpcClients.address(found)), Duration.ofSeconds(10));
         }
 
