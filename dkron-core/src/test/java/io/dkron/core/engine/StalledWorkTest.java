@@ -299,6 +299,38 @@ class StalledWorkTest extends StallBench {
         assertThat(headlines()).singleElement().asString().contains("no worker of shop takes them");
     }
 
+    @ParameterizedTest
+    @CsvSource({"sms,its method was removed", "mail,it no longer has the field tasks"})
+    void tasksThatADeploymentHasLeftBehindAreReportedUntilTheyAreCancelled(String declared, String cause) {
+        JobName mail = new JobName("shop-mail");
+        runs.worker.send(WorkerRequest.Kind.REGISTER, "{'tasks':true,'jobs':[{'name':'mail','tasks':{}}]}");
+        runs.queue.ask(request ->
+                new Event.ChangeTasks(bench.now, request, mail, TaskFixture.adding(false, "'key':'a','in':'100s'")));
+        runs.worker.leave();
+        runs.worker.send(WorkerRequest.Kind.REGISTER, "{'tasks':true,'jobs':[{'name':'" + declared + "'}]}");
+        runs.worker.live(150);
+        assertThat(notices()).isEmpty();
+
+        runs.worker.live(20);
+        assertThat(headlines()).singleElement().asString().contains("has due tasks that cannot start: " + cause);
+        runs.queue.ask(request -> new Event.ChangeTasks(bench.now, request, mail, new TaskRequest.Cancel("a")));
+        runs.worker.live(6);
+
+        assertThat(headlines()).hasSize(2).endsWith("No longer stalled: shop-mail");
+    }
+
+    @Test
+    void aBackfillOfARetiredJobIsReported() {
+        runs.worker.register("1", "{'name':'mail'," + RunBench.DAILY + "}");
+        runs.backfill("shop-mail", 20, false);
+        runs.worker.leave();
+
+        runs.worker.register("2", "{'name':'sms'}");
+        runs.worker.live(150);
+
+        assertThat(stall("shop-mail").orElseThrow()).contains("a backfill that cannot start: its method was removed");
+    }
+
     @Test
     void anotherNodeDoesNotHelpARetryThatIsBoundToItsOwn() {
         give(Work.RETRY, "a1", FAILED);

@@ -117,6 +117,7 @@ final class MissingTargetDetector implements RunListener {
         return switch (work) {
             case TASKS ->
                 tasks.hasStartableTask(entry, now)
+                        || (MissingTargetRule.takesNoTasks(entry.definition()) && tasks.hasDueTask(entry))
                         || entry.unsettled().stream()
                                 .anyMatch(run -> run.runClass().retriesAsNewRun() && !WorkerClaim.mayHaveStarted(run));
             case BOUND_RUN -> rule.boundRuns(entry, now).findAny().isPresent();

@@ -41,9 +41,13 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
     }
 
     boolean isHeldOnPurpose(JobEntry entry) {
-        return entry.definition().disabledOrRetired()
-                || jobs.isSuspended(entry)
-                || placement.allCordoned(entry.definition());
+        JobDefinition job = entry.definition();
+        return job.disabled() || jobs.isSuspended(entry) || placement.allCordoned(job);
+    }
+
+    /** Whether a deployment has taken away what would run the job's tasks. Whoever adds them may not know. */
+    static boolean takesNoTasks(JobDefinition job) {
+        return WorkerTarget.isRetired(job) || !job.isSet(JobFields.TASKS);
     }
 
     /** Those kinds of work that the job may have no node or worker for. */
@@ -52,10 +56,13 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
         if (isHeldOnPurpose(entry)) {
             return EnumSet.noneOf(Work.class);
         }
+        if (WorkerTarget.isRetired(job)) { // its runs are cancelled, and do not wait
+            return EnumSet.of(Work.TASKS, Work.BACKFILL);
+        }
         if (!hasTarget(job, false)) {
             return EnumSet.allOf(Work.class);
         }
-        return job.isSet(JobFields.TASKS) && !hasTarget(job, true)
+        return takesNoTasks(job) || !hasTarget(job, true)
                 ? EnumSet.of(Work.TASKS, Work.BOUND_RUN)
                 : EnumSet.of(Work.BOUND_RUN);
     }
@@ -101,6 +108,13 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
                 .collect(Collectors.joining(" and ", "has ", " that cannot start: "));
         String tail = LostRunText.seeExplain(job.name());
         Optional<WorkerTarget> method = WorkerTarget.of(job);
+        if (WorkerTarget.isRetired(job) || (takesNoTasks(job) && waiting.equals(Set.of(Work.TASKS)))) {
+            String cause = WorkerTarget.isRetired(job) ? "its method was removed" : "it no longer has the field tasks";
+            return new StallFinding(
+                    head + cause + ". Bring that back, or cancel what waits." + tail,
+                    Set.of("declaration " + job.name()),
+                    false);
+        }
         if (method.isPresent()) {
             return new StallFinding(
                     head + ofWorkers(method.get()) + tail,

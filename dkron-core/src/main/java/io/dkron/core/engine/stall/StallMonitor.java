@@ -20,6 +20,7 @@ import io.dkron.core.job.Alert;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobWatch;
+import io.dkron.core.job.WorkerTarget;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -235,12 +236,13 @@ public final class StallMonitor implements LeaderTask {
         return openAlert(entry).withText(message).withTold(0);
     }
 
-    /** Not if the work still waits, and only does so on purpose now. */
+    /** Not if the work still waits, and only does so on purpose now, or if retirement has ended the job's runs. */
     private boolean isAllClear(JobEntry entry) {
+        JobDefinition job = entry.definition();
         return Optional.ofNullable(reported.get(entry.name()))
                         .filter(StallFinding::overdue)
                         .isPresent()
-                || !targets.isHeldOnPurpose(entry);
+                || !(targets.isHeldOnPurpose(entry) || (WorkerTarget.isRetired(job) && job.startsByItself()));
     }
 
     private void close(JobEntry entry, boolean notify, Instant now) {

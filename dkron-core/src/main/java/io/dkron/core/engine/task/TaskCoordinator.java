@@ -110,10 +110,13 @@ public final class TaskCoordinator implements LeaderTask {
 
     /** Whether a task of the job is due, and the job lets its tasks start. */
     public boolean hasStartableTask(JobEntry entry, Instant now) {
+        return hasDueTask(entry) && !dispatcher.isStopped(ledger.find(entry).orElseThrow(), entry, now);
+    }
+
+    public boolean hasDueTask(JobEntry entry) {
         return dispatcher.withDueTasks.contains(entry.name())
                 && ledger.find(entry)
-                        .filter(tasks ->
-                                tasks.totals.count(TaskState.SCHEDULED) > 0 && !dispatcher.isStopped(tasks, entry, now))
+                        .filter(tasks -> tasks.totals.count(TaskState.SCHEDULED) > 0)
                         .isPresent();
     }
 
