@@ -35,6 +35,15 @@ def unfinished():
     Order.objects.create()
 
 @app.task
+def manual(commits):
+    transaction.set_autocommit(False)
+    Order.objects.create()
+    if commits:
+        Order.objects.latest("id").delete()
+        transaction.commit()
+    return Order.objects.count()
+
+@app.task
 async def count_async():
     return await sync_to_async(look)()
 """,
@@ -44,7 +53,7 @@ os.environ["DJANGO_SETTINGS_MODULE"] = "site_settings"
 django.setup()
 from django.db import connection, transaction
 from orders.models import Order
-from orders.tasks import app, count, count_async, unfinished
+from orders.tasks import app, count, count_async, manual, unfinished
 
 def raises(error, call):
     with contextlib.suppress(error):
@@ -65,6 +74,8 @@ with transaction.atomic():
     Order.objects.create()
 handle.wait(100)
 assert raises(dkron.TaskFailedError, unfinished.delay().wait)
+assert raises(dkron.TaskFailedError, manual.delay(False).wait)
+assert manual.delay(True).wait(100) == {"value": "1"}
 for each in [handle, count.delay(), count_async.delay(), count_async.delay()]:
     assert each.wait(100) == {"fresh": "true", "orders": "1"}
 

@@ -60,7 +60,7 @@ class DjangoApp(App):
         finally:
             rolled_back = self._close_stale_connections(run)
         if rolled_back:
-            raise RuntimeError("the function has left a transaction.atomic open, so its changes were rolled back")
+            raise RuntimeError("the function has left a transaction open, so its changes were rolled back")
 
     def _close_stale_connections(self, run: Run) -> bool:
         """As Django does around a request. Returns whether that has ended a transaction."""
@@ -76,10 +76,26 @@ class DjangoApp(App):
 
 
 def _reset_connections() -> bool:
-    in_transaction = [each for each in db.connections.all(initialized_only=True) if each.in_atomic_block]
+    in_transaction = [each for each in db.connections.all(initialized_only=True) if _has_open_changes(each)]
     for connection in in_transaction:
         connection.close()
         del db.connections[connection.alias]  # it would never connect again, and hold back all later tasks
     db.reset_queries()  # with DEBUG, they are kept
     db.close_old_connections()
     return bool(in_transaction)
+
+
+def _has_open_changes(connection: Any) -> bool:  # noqa: ANN401
+    """Without autocommit, a mere query begins a transaction too, and failing for that would repeat finished work."""
+    if connection.in_atomic_block or connection.connection is None or connection.autocommit:
+        return bool(connection.in_atomic_block)
+    if connection.vendor == "sqlite":
+        return bool(connection.connection.in_transaction)
+    if connection.vendor != "postgresql":
+        return bool(connection.settings_dict["AUTOCOMMIT"])  # the function has switched it off and not on again
+    try:
+        with connection.cursor() as cursor:
+            cursor.execute("SELECT txid_current_if_assigned()")
+            return cursor.fetchone()[0] is not None
+    except db.Error:  # the transaction was aborted, or the connection is lost
+        return True
