@@ -93,7 +93,7 @@ def noisy():
 @app.task
 def hangs(name, how):
     near = subprocess.Popen(["sh", "-c", "trap '' TERM; sleep 600"])
-    far = subprocess.Popen(["sleep", "600"], start_new_session=how != "same-session")
+    far = subprocess.Popen(["sleep", "600"], env={}, start_new_session=how != "same-session")
     try:
         locks = how in ("locked", "same-session")
         signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals() if locks else [])

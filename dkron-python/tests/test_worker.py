@@ -4,11 +4,13 @@ import collections
 import os
 import signal
 import subprocess
+from pathlib import Path
 
 import pytest
 from support import PATIENCE, Proxy, is_alive, until
 
 import dkron
+from dkron._worker.sweeper import groups_below, signal_groups
 
 
 def test_a_start_that_cannot_work_fails_with_the_cause(project):
@@ -60,14 +62,43 @@ def test_after_the_shutdown_timeout_a_run_is_stopped_and_repeated_elsewhere(proj
     assert handle.wait(PATIENCE) == {"value": "late"}
 
 
-def test_children_end_with_a_killed_worker_even_in_a_call_that_holds_the_lock(project):
-    worker = project.worker("--slots", "1")
-    project.app.queue("hangs").schedule(["orphan", "same-session"])
-    processes = until(lambda: project.lines("orphan"))
+@pytest.mark.parametrize("how", ["locked", "same-session"])
+def test_children_and_programs_end_with_a_killed_worker_even_in_a_call_that_holds_the_lock(project, how):
+    worker = project.worker("--slots", "2")
+    project.app.queue("hangs").schedule_many(dkron.NewTask(["orphan", how]) for _ in range(2))
+    until(lambda: len(project.lines("orphan")) == 6)
+    processes = project.lines("orphan")
+    (sweeper,) = set(Path(f"/proc/{worker.pid}/task/{worker.pid}/children").read_text().split()) - set(processes)
 
+    if how == "same-session":  # these do not depend on it
+        os.kill(int(sweeper), signal.SIGKILL)
     worker.kill()
 
-    until(lambda: not any(map(is_alive, processes)))
+    until(lambda: not any(map(is_alive, [sweeper, *processes])))
+
+
+def test_programs_are_also_found_without_proc(monkeypatch):
+    monkeypatch.setattr(os.path, "exists", lambda path: False)
+    script = "setsid sh -c 'echo $$; exec sleep 600' & wait"
+    with subprocess.Popen(["sh", "-c", script, "a-marker"], stdout=subprocess.PIPE, start_new_session=True) as child:
+        program = int(child.stdout.readline())
+        found = groups_below(-1, "a-marker")
+        signal_groups({child.pid, program}, signal.SIGKILL)
+
+    assert found == {child.pid, program}
+
+
+def test_an_import_that_hangs_is_logged_and_then_given_up(project):
+    (project.folder / "stuck.py").write_text("import time\ntime.sleep(600)")
+    script = (
+        "import runpy, dkron._worker.pool as pool; pool._START_WARNING, pool._START_TIMEOUT = 0.1, 3; "
+        "runpy.run_module('dkron', run_name='__main__')"
+    )
+
+    assert project.start("-c", script, "worker", "stuck").wait(PATIENCE) == 1
+
+    assert "has been importing stuck for" in project.log.read_text()
+    assert "could not load stuck: its import has taken more than 3 s" in project.log.read_text()
 
 
 def test_it_polls_while_all_slots_are_busy_with_such_calls(project, proxy):

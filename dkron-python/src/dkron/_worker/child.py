@@ -1,7 +1,7 @@
 """The main program of a child process: imports the application, and then runs one function at a time.
 
-Arguments: MODULE:APP, the socket for grants and messages, which are lines of JSON, and the lifeline, a pipe that
-closes when the worker ends. Standard output and error lead to the worker.
+Arguments: MODULE:APP, the socket for grants and messages, which are lines of JSON, the lifeline, a pipe that
+closes when the worker and its sweeper have ended, and their marker. Standard output and error lead to the worker.
 """
 
 import asyncio
@@ -123,10 +123,11 @@ def _output_files() -> list[int] | None:
 
 def _end_with_worker(lifeline: int) -> None:
     """On Linux the kernel kills the process group, even while a function holds the interpreter's lock."""
-    if hasattr(fcntl, "F_SETSIG"):
-        fcntl.fcntl(lifeline, fcntl.F_SETOWN, -os.getpgrp())
-        fcntl.fcntl(lifeline, fcntl.F_SETSIG, signal.SIGKILL)
-        fcntl.fcntl(lifeline, fcntl.F_SETFL, os.O_ASYNC)
+    if hasattr(fcntl, "F_SETSIG") and os.path.exists("/proc/self/fd"):
+        own = os.open(f"/proc/self/fd/{lifeline}", os.O_RDONLY | os.O_NONBLOCK)  # an open file has only one owner
+        fcntl.fcntl(own, fcntl.F_SETOWN, -os.getpgrp())
+        fcntl.fcntl(own, fcntl.F_SETSIG, signal.SIGKILL)
+        fcntl.fcntl(own, fcntl.F_SETFL, os.O_ASYNC)
         return
 
     def watch() -> None:

@@ -15,6 +15,7 @@ from dkron._http import pauses
 from dkron._values import Json
 from dkron._worker.attempt import CANCELLED, NOT_BEGUN, SHUT_DOWN, TIMED_OUT, Attempt
 from dkron._worker.process import ChildProcess
+from dkron._worker.sweeper import Sweeper
 
 LOG = logging.getLogger("dkron")
 
@@ -43,6 +44,7 @@ class ChildPool:
         self._options = options
         self._selector = selector
         self._on_ready = on_ready
+        self._sweeper = Sweeper()
         self._children: dict[int, ChildProcess] = {}
         self._waiting: deque[Attempt] = deque()
         self._ended: list[Attempt] = []
@@ -114,7 +116,7 @@ class ChildPool:
 
     def _start_child(self) -> None:
         try:
-            child = ChildProcess(self._options.target)
+            child = ChildProcess(self._options.target, self._sweeper)
         except OSError as error:
             self._start_failed(str(error))
             return
@@ -225,7 +227,8 @@ class ChildPool:
                 child.attempt.set_end(child.attempt.stop_reason or crash)
             self._ended.append(child.attempt)
         elif not child.ready and not self._closed:
-            self._start_failed(f"it {how}")
+            hung = time.monotonic() - child.started >= _START_TIMEOUT
+            self._start_failed(f"its import has taken more than {_START_TIMEOUT:g} s" if hung else f"it {how}")
 
     def _unregister(self, descriptor: int) -> None:
         if descriptor in self._selector.get_map():

@@ -10,12 +10,11 @@ import socket
 import subprocess
 import sys
 import time
-from collections import defaultdict
-from pathlib import Path
 
 from dkron._values import Json
 from dkron._worker.attempt import Attempt
 from dkron._worker.child import STOP_SIGNAL
+from dkron._worker.sweeper import Sweeper, groups_below, signal_groups
 
 _SEND_TIMEOUT = 5
 _MAX_PIPE_SIZE = 1 << 20
@@ -24,8 +23,8 @@ _MAX_PIPE_SIZE = 1 << 20
 class ChildProcess:
     """Has a process group and pipes of its own, so that killing it disturbs no other child. For one thread."""
 
-    def __init__(self, target: str) -> None:
-        self._marker = secrets.token_hex(16)
+    def __init__(self, target: str, sweeper: Sweeper) -> None:
+        self._marker = sweeper.marker + secrets.token_hex(8)
         with contextlib.ExitStack() as far_ends, contextlib.ExitStack() as own_ends:
             self.channel, far_channel = socket.socketpair()
             own_ends.enter_context(self.channel)
@@ -33,12 +32,9 @@ class ChildProcess:
             self.output, far_output = os.pipe()
             own_ends.callback(os.close, self.output)
             far_ends.callback(os.close, far_output)
-            far_lifeline, lifeline = os.pipe()
-            own_ends.callback(os.close, lifeline)
-            far_ends.callback(os.close, far_lifeline)
-            passed = (far_channel.fileno(), far_lifeline)
+            passed = (far_channel.fileno(), sweeper.lifeline)
             self._process = subprocess.Popen(
-                [sys.executable, "-u", "-m", "dkron._worker.child", target, *map(str, passed)],
+                [sys.executable, "-u", "-m", "dkron._worker.child", target, *map(str, passed), self._marker],
                 stdin=subprocess.DEVNULL,
                 stdout=far_output,
                 stderr=far_output,
@@ -86,7 +82,7 @@ class ChildProcess:
         """Raises RunStopped in the function first, so that it cannot mistake the end of its programs for their own."""
         self._find_groups()
         os.kill(self.pid, STOP_SIGNAL)
-        self._signal_groups(signal.SIGTERM)
+        signal_groups(self._groups, signal.SIGTERM)
 
     def retire(self) -> None:
         """Lets an idle child exit by itself, with its exit handlers."""
@@ -96,25 +92,19 @@ class ChildProcess:
 
     def kill(self) -> None:
         self._find_groups()
-        self._signal_groups(signal.SIGKILL)
+        signal_groups(self._groups, signal.SIGKILL)
 
     def reaped(self, exit_code: int) -> None:
         """Ends the programs that it has left."""
         self._process.returncode = exit_code
         self._find_groups()
-        self._signal_groups(signal.SIGKILL)
+        signal_groups(self._groups, signal.SIGKILL)
 
     def close(self) -> None:
         self._descriptors.close()
 
     def _find_groups(self) -> None:
-        self._groups |= _groups_below(self.pid, self._marker.encode())
-
-    def _signal_groups(self, number: int) -> None:
-        for group in self._groups:
-            # On macOS, a group of zombies gives the second error.
-            with contextlib.suppress(ProcessLookupError, PermissionError):
-                os.killpg(group, number)
+        self._groups |= groups_below(self.pid, self._marker)
 
 
 def _read(descriptor: int) -> bytes | None:
@@ -127,20 +117,3 @@ def _read(descriptor: int) -> bytes | None:
                 return data or None
             data += part
     return data
-
-
-def _groups_below(root: int, marker: bytes) -> set[int]:
-    """The process groups of a process's descendants. Orphans are known by their environment. Empty without /proc."""
-    children: defaultdict[int, list[tuple[int, int]]] = defaultdict(list)
-    for folder in Path("/proc").glob("[0-9]*"):
-        with contextlib.suppress(OSError, ValueError):  # it has ended meanwhile, or is another user's
-            _, parent, group = (folder / "stat").read_bytes().rpartition(b")")[2].split()[:3]
-            children[int(parent)].append((int(folder.name), int(group)))
-            if marker in (folder / "environ").read_bytes():
-                children[root].append((int(folder.name), int(group)))
-    groups, pending = set(), [root]
-    while pending:
-        for pid, group_id in children.pop(pending.pop(), []):
-            groups.add(group_id)
-            pending.append(pid)
-    return groups - {0, os.getpgrp()}

@@ -20,7 +20,7 @@ SUCCESS_LOG = logging.getLogger("dkron.successes")
 
 _MAX_FAILED_STARTS = 5
 _REPORT_TIMEOUT = 60.0
-_FILES_PER_CHILD = 4
+_FILES_PER_CHILD = 3
 
 
 class Supervisor:
