@@ -133,7 +133,7 @@ def closes(how):
 
 @app.task
 def abandons(name):
-    subprocess.run(f"(setsid sleep 600 > /dev/null & echo $! > {name})", shell=True, check=True)
+    subprocess.run(f"(env -i setsid sleep 600 > /dev/null & echo $! > {name})", shell=True, check=True)
     os._exit(1)
 
 

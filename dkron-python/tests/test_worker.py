@@ -36,6 +36,7 @@ def test_at_sigterm_it_finishes_its_runs_and_takes_no_more(project):
 
     os.kill(int(child), signal.SIGTERM)  # as systemd does
     worker.terminate()
+    worker.send_signal(signal.SIGHUP)
     until(lambda: "shuts down" in project.log.read_text())
     worker.terminate()
     (project.folder / "later.go").touch()

@@ -25,6 +25,7 @@ from pathlib import Path
 import dkron
 from dkron._invocation import Outcome, awaited, invoke
 from dkron._values import Json
+from dkron._worker.sweeper import mark_descendants
 
 # Not SIGTERM, which service managers send to all processes at the start of a shutdown.
 STOP_SIGNAL = signal.SIGUSR1
@@ -193,7 +194,8 @@ def _load(target: str) -> dkron.App:
     return app
 
 
-def main(target: str, channel: int, lifeline: int) -> None:
+def main(target: str, channel: int, lifeline: int, marker: str) -> None:
+    mark_descendants(marker)
     os.set_inheritable(channel, False)
     os.set_inheritable(lifeline, False)
     _end_with_worker(lifeline)
@@ -208,4 +210,4 @@ def main(target: str, channel: int, lifeline: int) -> None:
 
 
 if __name__ == "__main__":
-    main(sys.argv[1], int(sys.argv[2]), int(sys.argv[3]))
+    main(sys.argv[1], int(sys.argv[2]), int(sys.argv[3]), sys.argv[4])

@@ -4,7 +4,6 @@ import contextlib
 import json
 import math
 import os
-import secrets
 import signal
 import socket
 import subprocess
@@ -24,7 +23,7 @@ class ChildProcess:
     """Has a process group and pipes of its own, so that killing it disturbs no other child. For one thread."""
 
     def __init__(self, target: str, sweeper: Sweeper) -> None:
-        self._marker = sweeper.marker + secrets.token_hex(8)
+        self._marker = sweeper.child_marker()
         with contextlib.ExitStack() as far_ends, contextlib.ExitStack() as own_ends:
             self.channel, far_channel = socket.socketpair()
             own_ends.enter_context(self.channel)

@@ -26,7 +26,7 @@ _FILES_PER_CHILD = 3
 class Supervisor:
     """A shutdown has three stages: functions may finish, they are stopped, and unreported ends are given up.
 
-    SIGTERM begins the first. SIGINT, or the end of a stage's time, begins the next.
+    SIGTERM or SIGHUP begins the first. SIGINT, or the end of a stage's time, begins the next.
     """
 
     def __init__(self, options: Options) -> None:
@@ -69,6 +69,8 @@ class Supervisor:
         signal.set_wakeup_fd(self._waker, warn_on_full_buffer=False)
         for number in (signal.SIGTERM, signal.SIGINT, signal.SIGCHLD):
             signal.signal(number, self._on_signal)
+        if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # as under nohup
+            signal.signal(signal.SIGHUP, self._on_signal)
         signal.pthread_sigmask(signal.SIG_SETMASK, [])  # children would inherit what the worker's parent has blocked
         soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
         needed = 64 + _FILES_PER_CHILD * self._options.slots
@@ -78,7 +80,7 @@ class Supervisor:
     def _on_signal(self, number: int, _: object) -> None:
         if number == signal.SIGCHLD:
             self._child_exited = True
-        elif number == signal.SIGTERM:  # wrappers often pass it on twice
+        elif number in (signal.SIGTERM, signal.SIGHUP):  # wrappers often pass it on twice
             self._wanted_stage = max(self._wanted_stage, 1)
         else:
             self._wanted_stage = max(self._wanted_stage, self._stage) + 1

@@ -4,7 +4,9 @@ Argument: the start of the marker of all the worker's children. Standard input c
 """
 
 import contextlib
+import itertools
 import os
+import resource
 import secrets
 import signal
 import subprocess
@@ -13,12 +15,15 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
+_RLIMIT_LOCKS = 10
+
 
 class Sweeper:
     """Starts that program. Children end when `lifeline` closes: after the sweep, which finds programs through them."""
 
     def __init__(self) -> None:
-        self.marker = secrets.token_hex(16)
+        self.marker = str(10**11 + secrets.randbelow(9 * 10**11))
+        self._children = itertools.count()
         self.lifeline, held = os.pipe()
         self._process = subprocess.Popen(
             [sys.executable, "-m", "dkron._worker.sweeper", self.marker],
@@ -27,6 +32,16 @@ class Sweeper:
             pass_fds=[held],
             start_new_session=True,
         )
+
+    def child_marker(self) -> str:
+        return f"{self.marker}{next(self._children) % 10**6:06}"
+
+
+def mark_descendants(marker: str) -> None:
+    """Unlike the environment, a resource limit reaches every program. Linux shows this one, but does not apply it."""
+    if sys.platform == "linux":
+        with contextlib.suppress(OSError, ValueError):  # a hard limit is set, so only the environment has the marker
+            resource.setrlimit(_RLIMIT_LOCKS, (int(marker), resource.RLIM_INFINITY))
 
 
 def groups_below(root: int, marker: str) -> set[int]:
@@ -50,7 +65,7 @@ def signal_groups(groups: Iterable[int], number: int) -> None:
 
 
 def _processes() -> Iterator[tuple[int, int, int, bytes]]:
-    """Each one's id, parent and group, and its environment. Without /proc, its arguments take that place."""
+    """Each one's id, parent and group, and its limits and environment. Without /proc, its arguments take that place."""
     if not os.path.exists("/proc/self/stat"):
         with contextlib.suppress(OSError):  # no further process can be started
             command = ["/bin/ps", "-A", "-ww", "-o", "pid=", "-o", "ppid=", "-o", "pgid=", "-o", "args="]
@@ -61,10 +76,11 @@ def _processes() -> Iterator[tuple[int, int, int, bytes]]:
     for folder in Path("/proc").glob("[0-9]*"):
         with contextlib.suppress(OSError, ValueError):  # it has ended meanwhile
             _, parent, group = (folder / "stat").read_bytes().rpartition(b")")[2].split()[:3]
-            environment = b""
-            with contextlib.suppress(OSError):  # it is another user's
-                environment = (folder / "environ").read_bytes()
-            yield int(folder.name), int(parent), int(group), environment
+            text = b""
+            for name in ("limits", "environ"):
+                with contextlib.suppress(OSError):  # it is another user's
+                    text += (folder / name).read_bytes()
+            yield int(folder.name), int(parent), int(group), text
 
 
 def main(marker: str) -> None:
