@@ -19,6 +19,7 @@ class Order(models.Model):
     id = models.BigAutoField(primary_key=True)
 """,
     "orders/tasks.py": """
+import asyncio
 from asgiref.sync import sync_to_async
 from django.db import connection, transaction
 from orders.models import Order
@@ -34,7 +35,7 @@ def unfinished():
     transaction.atomic().__enter__()
     Order.objects.create()
 
-@app.task
+@app.task(retries=1)
 def manual(commits):
     transaction.set_autocommit(False)
     Order.objects.create()
@@ -42,6 +43,14 @@ def manual(commits):
         Order.objects.latest("id").delete()
         transaction.commit()
     return Order.objects.count()
+
+def begin():
+    connection.cursor().execute("BEGIN")
+    Order.objects.create()
+
+@app.task
+async def elsewhere(how):
+    await {"asyncio": asyncio.to_thread, "asgiref": lambda call: sync_to_async(call)()}[how](begin)
 
 @app.task
 async def count_async():
@@ -53,7 +62,7 @@ os.environ["DJANGO_SETTINGS_MODULE"] = "site_settings"
 django.setup()
 from django.db import connection, transaction
 from orders.models import Order
-from orders.tasks import app, count, count_async, manual, unfinished
+from orders.tasks import app, count, count_async, elsewhere, manual, unfinished
 
 def raises(error, call):
     with contextlib.suppress(error):
@@ -74,7 +83,14 @@ with transaction.atomic():
     Order.objects.create()
 handle.wait(100)
 assert raises(dkron.TaskFailedError, unfinished.delay().wait)
-assert raises(dkron.TaskFailedError, manual.delay(False).wait)
+for each in [manual.delay(False), elsewhere.delay("asyncio"), elsewhere.delay("asgiref")]:
+    assert raises(dkron.TaskFailedError, each.wait)
+    assert (each.status().attempts, "left a transaction open" in each.status().error) == (1, True)
+transaction.set_autocommit(False)
+with transaction.atomic():
+    assert raises(dkron.DkronError, count.delay)
+transaction.rollback()
+transaction.set_autocommit(True)
 assert manual.delay(True).wait(100) == {"value": "1"}
 for each in [handle, count.delay(), count_async.delay(), count_async.delay()]:
     assert each.wait(100) == {"fresh": "true", "orders": "1"}

@@ -1,20 +1,24 @@
 """An application within a Django project. Only this module needs Django."""
 
 import asyncio
-import inspect
 import os
+import threading
 from collections.abc import Awaitable, Callable, Iterator
-from contextlib import closing, contextmanager
-from typing import Any
+from contextlib import contextmanager
+from typing import Any, TypeAlias
 
 import django  # type: ignore[import-not-found]
-from asgiref.sync import async_to_sync, sync_to_async  # type: ignore[import-not-found]
+from asgiref.sync import SyncToAsync, async_to_sync  # type: ignore[import-not-found]
 from django import db
+from django.db.backends.signals import connection_created  # type: ignore[import-not-found]
 from django.utils.module_loading import autodiscover_modules  # type: ignore[import-not-found]
 
 from dkron._app import App
+from dkron._errors import DkronError, NoRetryError
 from dkron._invocation import awaited
 from dkron._run import Run
+
+Connection: TypeAlias = Any
 
 
 class DjangoApp(App):
@@ -27,17 +31,19 @@ class DjangoApp(App):
         super().__init__(name, **options)
         self._django_settings = settings
         self._database = database
-        self._in_worker = False
+        self._connections: dict[Connection, threading.Thread] = {}  # only in a worker; inline, they are the test's
 
     def setup(self) -> None:
         if self._django_settings:
             os.environ.setdefault("DJANGO_SETTINGS_MODULE", self._django_settings)
+        connection_created.connect(self._track)
         django.setup()
         autodiscover_modules("tasks")
-        self._in_worker = True
 
     def submit(self, change: Callable[[], None]) -> None:
         connection = db.connections[self._database]
+        if connection.in_atomic_block and not connection.commit_on_exit:
+            raise DkronError("without autocommit, Django does not tell of the commit; commit, and then add or cancel")
         if connection.in_atomic_block:  # otherwise on_commit would connect, which async code may not
             connection.on_commit(change)
         else:
@@ -53,46 +59,61 @@ class DjangoApp(App):
 
     @contextmanager
     def running(self, run: Run) -> Iterator[None]:
-        self._close_stale_connections(run)
+        self._reset_connections()
         try:
             with super().running(run):
                 yield
         finally:
-            rolled_back = self._close_stale_connections(run)
-        if rolled_back:
-            raise RuntimeError("the function has left a transaction open, so its changes were rolled back")
+            rolled_back = self._reset_connections()
+        if rolled_back:  # a retry would end the same way, and repeat what was committed before
+            raise NoRetryError("the function has left a transaction open, which was rolled back")
 
-    def _close_stale_connections(self, run: Run) -> bool:
-        """As Django does around a request. Returns whether that has ended a transaction."""
-        if not self._in_worker:  # in the inline mode, that would be the test's
-            return False
-        rolled_back = _reset_connections()
-        job = self.functions.get(run.job.removeprefix(f"{self.name}-"))
-        if job is not None and inspect.iscoroutinefunction(job.function):
-            # Its queries run on a thread of asgiref, which has connections of its own.
-            with closing(asyncio.new_event_loop()) as loop:
-                rolled_back |= loop.run_until_complete(sync_to_async(_reset_connections)())
+    def _track(self, connection: Connection, **_: object) -> None:
+        self._connections[connection] = threading.current_thread()
+
+    def _reset_connections(self) -> bool:
+        """As Django does around a request, but each thread has its own. Returns whether changes may have been lost."""
+        rolled_back = False
+        for connection, thread in list(self._connections.items()):
+            if _is_idle(thread):
+                rolled_back |= _reset(connection, thread.is_alive())
+                if connection.connection is None:
+                    del self._connections[connection]
         return rolled_back
 
 
-def _reset_connections() -> bool:
-    in_transaction = [each for each in db.connections.all(initialized_only=True) if _has_open_changes(each)]
-    for connection in in_transaction:
-        connection.close()
-        del db.connections[connection.alias]  # it would never connect again, and hold back all later tasks
-    db.reset_queries()  # with DEBUG, they are kept
-    db.close_old_connections()
-    return bool(in_transaction)
+def _is_idle(thread: threading.Thread) -> bool:
+    """Between runs, that includes those of `to_thread` and `sync_to_async`, but not the application's own."""
+    if thread is threading.current_thread() or not thread.is_alive() or thread.name.startswith("asyncio_"):
+        return True
+    return thread is SyncToAsync.single_thread_executor.submit(threading.current_thread).result()
 
 
-def _has_open_changes(connection: Any) -> bool:  # noqa: ANN401
-    """Without autocommit, a mere query begins a transaction too, and failing for that would repeat finished work."""
-    if connection.in_atomic_block or connection.connection is None or connection.autocommit:
+def _reset(connection: Connection, reusable: bool) -> bool:
+    connection.inc_thread_sharing()
+    try:
+        unfinished = _has_open_changes(connection)
+        connection.in_atomic_block = False  # otherwise it would never connect again
+        if unfinished or not reusable:
+            connection.close()
+        connection.close_if_unusable_or_obsolete()
+        connection.queries_log.clear()  # with DEBUG, they are kept
+        return unfinished
+    finally:
+        connection.dec_thread_sharing()
+
+
+def _has_open_changes(connection: Connection) -> bool:
+    """Without autocommit, a mere query begins a transaction too, which must not fail the run."""
+    driver = connection.connection
+    if connection.in_atomic_block or driver is None:
         return bool(connection.in_atomic_block)
     if connection.vendor == "sqlite":
-        return bool(connection.connection.in_transaction)
+        return bool(driver.in_transaction)
     if connection.vendor != "postgresql":
-        return bool(connection.settings_dict["AUTOCOMMIT"])  # the function has switched it off and not on again
+        return bool(connection.settings_dict["AUTOCOMMIT"] and not connection.autocommit)
+    if connection.autocommit and (driver.closed or driver.info.transaction_status == 0):
+        return False
     try:
         with connection.cursor() as cursor:
             cursor.execute("SELECT txid_current_if_assigned()")
