@@ -10,6 +10,7 @@ import static io.dkron.core.situation.SituationState.SUSPENDED;
 
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.MissedFirings;
@@ -137,7 +138,8 @@ record OutcomeExplainer(JobFacts facts, TimeFormatter times) {
         List<SituationReason> reasons = new ArrayList<>();
         if (WorkerTarget.isRetired(definition)) {
             reasons.add(new SituationReason(RETIRED, "Retired: its application no longer has the method.")
-                    .withAdvice("Deploy the method again, or delete the job."));
+                    .withAdvice("Deploy the method again, or "
+                            + (definition.isSet(JobFields.TASKS) ? "cancel its tasks and " : "") + "delete the job."));
         }
         if (definition.disabled()) {
             reasons.add(new SituationReason(DISABLED, "The job is disabled.")

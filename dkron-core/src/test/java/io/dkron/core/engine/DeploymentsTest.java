@@ -48,6 +48,41 @@ class DeploymentsTest {
         return "{'name':'" + name + "','schedule':'@every 10s'}";
     }
 
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void anApplicationIsForgottenOnceItHasNeitherWorkersNorJobs(boolean jobGoesFirst) {
+        String key = StoredKinds.APPLICATIONS.key(bench.layout.keys(), "shop");
+        Runnable deleteJob = () -> bench.delete("shop-only", false);
+        old.register("1", "{'name':'only'}");
+
+        (jobGoesFirst ? deleteJob : (Runnable) old::leave).run();
+        bench.passInSeconds(3);
+        assertThat(bench.store.get(key)).isPresent();
+        (jobGoesFirst ? (Runnable) old::leave : deleteJob).run();
+        bench.passInSeconds(3);
+
+        assertThat(bench.store.get(key)).isEmpty();
+        assertThat(bench.store.get(StoredKinds.DECLARATIONS.key(bench.layout.keys(), "shop-only")))
+                .isEmpty();
+        fresh.register("1", "{'name':'only'}");
+        assertThat(bench.store.get(key)).isPresent();
+    }
+
+    @Test
+    void anOlderMethodWithoutTasksGetsNoneOfThem() {
+        old.send(Kind.REGISTER, "{'version':'1','tasks':true,'jobs':[{'name':'mail'}]}");
+        fresh.send(Kind.REGISTER, "{'version':'2','tasks':true,'jobs':[{'name':'mail','tasks':{}}]}");
+        Request first = old.poll(4);
+        Request second = fresh.poll(4);
+
+        bench.step(new Event.ChangeTasks(
+                bench.now, bench.request(), new JobName("shop-mail"), TaskFixture.adding(false, "'key':'a'")));
+        bench.passInSeconds(1);
+
+        assertThat(old.offers(first)).isEmpty();
+        assertThat(fresh.offers(second)).hasSize(1);
+    }
+
     @Test
     void aDeploymentAddsChangesAndRetiresAndARollbackUndoesIt() {
         old.register("1", V1);

@@ -300,7 +300,7 @@ class StalledWorkTest extends StallBench {
     }
 
     @ParameterizedTest
-    @CsvSource({"sms,its method was removed", "mail,it no longer has the field tasks"})
+    @CsvSource({"sms,its method was removed", "mail,it is no longer declared with tasks"})
     void tasksThatADeploymentHasLeftBehindAreReportedUntilTheyAreCancelled(String declared, String cause) {
         JobName mail = new JobName("shop-mail");
         runs.worker.send(WorkerRequest.Kind.REGISTER, "{'tasks':true,'jobs':[{'name':'mail','tasks':{}}]}");

@@ -281,15 +281,6 @@ final class LeaderParts {
                         new CordonHooks(maintenance),
                         new DismissalHooks(jobs, records),
                         new CalendarHooks(commits, jobs, firing)));
-        requests = requests(
-                sizes,
-                records,
-                recordRequests,
-                registry,
-                changes,
-                takeover,
-                new MissRecorder(
-                        jobs, commits, misses, new IncompleteChainReporter(jobs, commits, notifications, misses)));
         JobDeclarer declarer =
                 new JobDeclarer(jobs, saving, commits, job -> recordRequests.problems(job, Caller.NOBODY));
         workers = new WorkerCoordinator(
@@ -304,6 +295,15 @@ final class LeaderParts {
                 admission,
                 tasks.gate(),
                 new FeatureSwitch(REFILLS, members, commits));
+        requests = requests(
+                sizes,
+                records,
+                recordRequests,
+                registry,
+                changes,
+                takeover,
+                new MissRecorder(
+                        jobs, commits, misses, new IncompleteChainReporter(jobs, commits, notifications, misses)));
         load(takeover);
         alerts = new Alerts(
                 context, jobs, commits, notifications, new BlockedWorkRule(context, members, runs, lostRuns)::describe);
@@ -376,6 +376,7 @@ final class LeaderParts {
                         new RepairRecorder(jobs, commits),
                         new QueuedRequestRecorder(memory, commits),
                         hooks,
+                        workers,
                         backfills,
                         tasks.listener(),
                         chainTimeouts,

@@ -109,7 +109,8 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
         String tail = LostRunText.seeExplain(job.name());
         Optional<WorkerTarget> method = WorkerTarget.of(job);
         if (WorkerTarget.isRetired(job) || (takesNoTasks(job) && waiting.equals(Set.of(Work.TASKS)))) {
-            String cause = WorkerTarget.isRetired(job) ? "its method was removed" : "it no longer has the field tasks";
+            String cause =
+                    WorkerTarget.isRetired(job) ? "its method was removed" : "it is no longer declared with tasks";
             return new StallFinding(
                     head + cause + ". Bring that back, or cancel what waits." + tail,
                     Set.of("declaration " + job.name()),

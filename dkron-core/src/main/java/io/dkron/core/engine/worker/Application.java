@@ -37,6 +37,9 @@ final class Application {
     /** The methods that only some profiles of a version had. A new version that lacks one may still bring its profile. */
     final Set<String> profileMethods = new HashSet<>();
 
+    /** The methods whose applied declarations have {@code tasks}. */
+    Set<String> taskMethods = Set.of();
+
     private final Map<String, Worker> workers = new LinkedHashMap<>();
     private final Map<String, Set<Worker>> byDeployment = new LinkedHashMap<>();
     private final Map<String, OpenRun> runs = new LinkedHashMap<>();
@@ -74,7 +77,18 @@ final class Application {
     }
 
     boolean servesTasks(String method) {
-        return workers.values().stream().anyMatch(worker -> worker.takesTasks && worker.has(method));
+        return workers.values().stream().anyMatch(worker -> takesTasks(worker, method));
+    }
+
+    /** Once a method is declared for tasks, an older one of that name would ignore their payloads. */
+    boolean takesTasks(Worker worker, String method) {
+        return worker.takesTasks
+                && worker.has(method)
+                && (worker.deployment.taskMethods().contains(method) || !taskMethods.contains(method));
+    }
+
+    boolean canRun(Worker worker, OpenRun run) {
+        return run.isTask ? takesTasks(worker, run.method) : worker.has(run.method);
     }
 
     boolean serves(String method) {
@@ -120,8 +134,7 @@ final class Application {
     /** The workers that could begin a task of this method now. */
     List<Worker> readyFor(String method) {
         return workers.values().stream()
-                .filter(worker ->
-                        worker.takesTasks && !worker.missedOffer && worker.has(method) && freeSlots(worker) > 0)
+                .filter(worker -> takesTasks(worker, method) && !worker.missedOffer && freeSlots(worker) > 0)
                 .toList();
     }
 

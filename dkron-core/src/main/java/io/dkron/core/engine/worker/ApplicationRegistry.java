@@ -97,7 +97,7 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
                         .anyMatch(worker -> worker.has(target.method())
                                 && second - worker.heard <= maxSilence
                                 && worker.ignoredOffer < second - maxSilence
-                                && (worker.takesTasks || !forTasks)
+                                && (!forTasks || app.takesTasks(worker, target.method()))
                                 && (worker.givenUp < worker.slots
                                         || !app.claimedBy(worker.id).isEmpty())));
     }
@@ -137,9 +137,10 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
         return second;
     }
 
-    void countSecond() {
+    /** Returns whether an application has gone. */
+    boolean countSecond() {
         second++;
-        byName.values().removeIf(Application::isEmpty);
+        return byName.values().removeIf(Application::isEmpty);
     }
 
     Collection<Application> all() {

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -71,6 +72,21 @@ final class DeploymentHandler {
                 inherited.add(app);
             }
         });
+    }
+
+    /** Forgets the applications that have neither workers nor jobs, and the declarations of deleted jobs. */
+    void forgetUnused(Predicate<String> isLive) {
+        for (String app : List.copyOf(histories.keySet())) {
+            if (!isLive.test(app)) {
+                declarer.dropOrphans(app);
+                if (declarer.jobsOf(app).isEmpty()) {
+                    histories.remove(app);
+                    inherited.remove(app);
+                    writes.delete(StoredKinds.APPLICATIONS, app);
+                    writes.endStep();
+                }
+            }
+        }
     }
 
     Set<String> names() {
@@ -131,6 +147,7 @@ final class DeploymentHandler {
 
     /** Returns whether the worker's declarations apply. */
     boolean registered(Application app, Worker worker, Instant now) {
+        app.taskMethods = declarer.taskMethods(app.name);
         DeploymentHistory history = history(app.name);
         int rank = history.rank(worker.deployment.digest());
         if (rank < 0 || rank >= history.rank(history.ruling())) {
@@ -248,6 +265,7 @@ final class DeploymentHandler {
             writes.warn("declarations not applied, see dkron app list app=" + app.name + " jobs=" + problems.size());
         }
         app.problems = List.copyOf(problems);
+        app.taskMethods = declarer.taskMethods(app.name);
         noteProfileMethods(app);
         retireExpired(app, trigger, now);
     }

@@ -21,6 +21,7 @@ import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.worker.Deployment;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,6 +68,11 @@ public final class JobDeclarer {
     /** Deletes the application's declarations whose jobs are gone. Call it before {@link #apply}. */
     void dropOrphans(String app) {
         dropOrphans(appliedTo(app));
+        applied.remove(app, Map.of());
+    }
+
+    Set<String> taskMethods(String app) {
+        return Deployment.taskMethods(applied.getOrDefault(app, new TreeMap<>()).values());
     }
 
     private void dropOrphans(SortedMap<JobName, JobDefinition> declarations) {

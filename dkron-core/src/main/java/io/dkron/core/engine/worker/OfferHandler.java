@@ -115,7 +115,7 @@ final class OfferHandler {
         for (Iterator<OpenRun> runs = app.waiting.iterator(); runs.hasNext() && !takers.isEmpty(); ) {
             OpenRun run = runs.next();
             String demand = run.isTask ? "task " + run.method : run.method;
-            Optional<Worker> taker = unserved.contains(demand) ? Optional.empty() : take(takers, run);
+            Optional<Worker> taker = unserved.contains(demand) ? Optional.empty() : take(app, takers, run);
             if (taker.isEmpty()) {
                 unserved.add(demand);
                 continue;
@@ -139,14 +139,15 @@ final class OfferHandler {
      * Removes the worker that gets the run. After a lapsed offer that is the one which polled last: if many workers were
      * killed, theirs are the oldest polls.
      */
-    private static Optional<Worker> take(Deque<Worker> takers, OpenRun run) {
+    private static Optional<Worker> take(Application app, Deque<Worker> takers, OpenRun run) {
         Optional<Worker> last = Optional.empty();
         Iterator<Worker> each = run.ignoredBy.isPresent() ? takers.descendingIterator() : takers.iterator();
         while (each.hasNext()) {
             Worker worker = each.next();
-            if (worker.canRun(run) && run.ignoredBy.filter(worker.id::equals).isPresent()) {
+            if (app.canRun(worker, run)
+                    && run.ignoredBy.filter(worker.id::equals).isPresent()) {
                 last = Optional.of(worker);
-            } else if (worker.canRun(run)) {
+            } else if (app.canRun(worker, run)) {
                 each.remove();
                 return Optional.of(worker);
             }

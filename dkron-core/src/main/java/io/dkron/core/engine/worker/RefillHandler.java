@@ -54,7 +54,7 @@ final class RefillHandler {
 
     private static List<String> waiting(Application app, Worker worker, int wanted) {
         return app.waiting.stream()
-                .filter(worker::canRun)
+                .filter(run -> app.canRun(worker, run))
                 .limit(Math.max(0, Math.min(wanted, app.freeSlots(worker))))
                 .map(run -> run.id)
                 .toList();

@@ -32,8 +32,4 @@ final class Worker {
     boolean has(String method) {
         return deployment.methods().contains(method);
     }
-
-    boolean canRun(OpenRun run) {
-        return has(run.method) && (takesTasks || !run.isTask);
-    }
 }

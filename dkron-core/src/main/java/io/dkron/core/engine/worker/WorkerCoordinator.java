@@ -11,6 +11,8 @@ import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.TaskGate;
 import io.dkron.core.engine.job.ChangeLog;
+import io.dkron.core.engine.run.RunListener;
+import io.dkron.core.engine.run.RunOutcome;
 import io.dkron.core.engine.run.Runs;
 import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
@@ -20,6 +22,7 @@ import io.dkron.core.engine.state.LeaderTask;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.WorkerClaim;
+import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.limit.LimitUsage;
 import io.dkron.core.limit.SharedLimit;
 import io.dkron.core.worker.Deployment;
@@ -36,7 +39,7 @@ import java.util.Queue;
 import java.util.function.Function;
 
 /** Constructs the parts that serve workers, and takes requests and the passing of time to them. */
-public final class WorkerCoordinator implements LeaderTask {
+public final class WorkerCoordinator implements LeaderTask, RunListener {
     private static final SharedLimit MAX_WORKERS = new SharedLimit("workers", 10_000, SharedLimit.Unit.COUNT);
     private static final int DECLARATIONS_SHARE = 16; // of the memory for jobs, as JSON
     private static final int RETRY_SECONDS = 10;
@@ -57,6 +60,7 @@ public final class WorkerCoordinator implements LeaderTask {
     private final RunAdmission admission;
     private final Queue<PendingRefill> pendingRefills = new ArrayDeque<>();
     private boolean counting;
+    private boolean jobDeleted; // since the last second, and it was an application's
 
     /** A report whose response waits until the runs that its results let start are recorded. */
     private record PendingRefill(Event.Work event, WorkerCall.Refill call, List<String> done) {}
@@ -244,10 +248,18 @@ public final class WorkerCoordinator implements LeaderTask {
         writes.afterLeadershipConfirmed(new Effect.Answer(event.request().id(), new Outcome.Reply(body)));
     }
 
+    @Override
+    public void ended(RunOutcome outcome, Instant now) {}
+
+    @Override
+    public void jobDeleted(JobEntry entry) {
+        jobDeleted |= WorkerTarget.of(entry.definition()).isPresent();
+    }
+
     /** Comes after the tasks that start runs, so that all runs of one event share the answers to the polls. */
     @Override
     public boolean advance(Instant now) {
-        if (applications.all().isEmpty() && pendingRefills.isEmpty()) {
+        if (applications.all().isEmpty() && pendingRefills.isEmpty() && !jobDeleted) {
             return false;
         }
         if (!applications.cancelled.isEmpty()) {
@@ -300,7 +312,10 @@ public final class WorkerCoordinator implements LeaderTask {
 
     private void countSecond(Instant now) {
         counting = false;
-        applications.countSecond();
+        if (applications.countSecond() || jobDeleted) {
+            jobDeleted = false;
+            deployments.forgetUnused(app -> applications.find(app).isPresent());
+        }
         Duration lostAfter = context.settings().lostAfter();
         for (Application app : List.copyOf(applications.all())) {
             List<Worker> silent = app.workers().stream()
