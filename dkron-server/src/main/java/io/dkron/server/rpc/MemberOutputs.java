@@ -121,6 +121,7 @@ public final class MemberOutputs implements NodeOutputs {
                 new RemoteMember(channel.get(), DEADLINE).output(execution.key(), from, limit);
         return reply.thenApply(r -> {
                     if (r.failure().isPresent()) {
+                        away.keySet().removeIf(other -> !isAway(other)); // it may never come back
                         away.put(node, nanoTime.getAsLong());
                     } else {
                         away.remove(node);

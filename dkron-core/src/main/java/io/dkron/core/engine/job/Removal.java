@@ -53,7 +53,7 @@ public final class Removal implements RunListener {
     private final ChangeLog changes;
     private final Map<JobName, Long> purges;
     private final Map<JobName, List<Runnable>> whenGone = new HashMap<>();
-    private final Map<JobName, Long> generations = new HashMap<>();
+    private final Map<JobName, Object> listings = new HashMap<>();
 
     /** @param purges deleted jobs whose executions are still to be removed, up to this number */
     public Removal(
@@ -190,9 +190,10 @@ public final class Removal implements RunListener {
     }
 
     private void list(JobName job) {
-        long asked = generations.merge(job, 1L, Long::sum);
+        Object asked = new Object();
+        listings.put(job, asked);
         retention.list(job, stored -> {
-            if (generations.get(job) == asked) { // otherwise a job of this name was deleted again, and is listed again
+            if (listings.remove(job, asked)) { // otherwise a job of this name was deleted again, and is listed again
                 purge(job, stored.stream().map(ExecutionSummary::id).toList());
             }
         });

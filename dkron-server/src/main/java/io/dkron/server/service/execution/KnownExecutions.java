@@ -53,7 +53,7 @@ public final class KnownExecutions implements BatchListener {
         private final long from;
         private final long since;
         private final TreeMap<ExecutionId, Execution> all = new TreeMap<>();
-        private long weight;
+        private long weight = ENTRY; // so that empty lists are bounded too
 
         private Kept(long from, long since) {
             this.from = from;
@@ -190,7 +190,11 @@ public final class KnownExecutions implements BatchListener {
     @Override
     public synchronized void applied(long index, Batch batch, long version) {
         String prefix = layout.keys().executions();
+        String jobs = layout.keys().jobs();
         batch.writes().forEach((key, value) -> {
+            if (value.isEmpty() && key.startsWith(jobs) && key.length() > jobs.length()) {
+                forget(new JobName(key.substring(jobs.length())));
+            }
             int end = key.startsWith(prefix) ? key.indexOf('/', prefix.length()) : -1;
             if (end > prefix.length()) {
                 JobName job = new JobName(key.substring(prefix.length(), end));

@@ -107,6 +107,30 @@ class KnownExecutionsTest {
     }
 
     @Test
+    void aDeletedJobIsForgotten() {
+        known.list(A, Long.MIN_VALUE);
+        assertThat(known.known(A, Long.MIN_VALUE)).isPresent();
+
+        Batch batch = new Batch();
+        batch.delete(layout.keys().job(A));
+        apply(batch);
+
+        assertThat(known.known(A, Long.MIN_VALUE)).isEmpty();
+    }
+
+    @Test
+    void emptyListsCountForTheRoomOfTheCache() {
+        KnownExecutions small = known(1_500);
+        small.list(A, Long.MIN_VALUE);
+
+        for (int i = 0; i < 100; i++) {
+            small.list(new JobName("other" + i), Long.MIN_VALUE);
+        }
+
+        assertThat(small.known(A, Long.MIN_VALUE)).isEmpty();
+    }
+
+    @Test
     void resultsCountForTheRoomOfTheCache() {
         Batch batch = new Batch();
         SortedMap<String, String> result = new TreeMap<>(Map.of("rows", "x".repeat(30_000)));
