@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * @param bucket see {@link RunClass#retainedWith}
  */
 public record ExecutionSummary(
-        long number, String node, long group, long endedMillis, boolean failed, boolean cancelled, RunClass bucket) {
+        long number, String node, long group, long endedMillis, boolean failed, RunClass bucket) {
     private record Attempts(long group, String firstNode) {
         static Attempts of(Execution one) {
             return new Attempts(one.group(), one.origin());
@@ -48,7 +48,6 @@ public record ExecutionSummary(
                 execution.state() == ExecutionState.FAILED
                         && execution.replacement().isEmpty()
                         && !recovered,
-                execution.state() == ExecutionState.CANCELLED,
                 execution.runClass().retainedWith());
     }
 
@@ -59,7 +58,6 @@ public record ExecutionSummary(
                 id.node(),
                 id.number(),
                 Nanos.instant(id.number()).toEpochMilli(),
-                false,
                 false,
                 RunClass.REGULAR);
     }

@@ -61,8 +61,8 @@ final class RetentionHorizon {
     }
 
     /**
-     * Whether the limit may have taken some of this group's executions, so that the rest prove no success. It counts executions,
-     * so it can cut through a run on several nodes, and older versions may have taken its cancelled one.
+     * Whether the limit may have taken some of this group's executions, so that the rest prove no success. Older versions
+     * cut through a run on several nodes, and may have taken its cancelled one.
      *
      * @param groups all of the job's, by number
      */

@@ -4,9 +4,11 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Checks that retention keeps its limit, and deletes an execution only after its end was stored. */
@@ -60,20 +62,25 @@ final class RetentionChecker implements Checker {
     public void finish() {
         int late = 2 * cluster.agents.size(); // two groups' worth may wait for the next run
         for (Job job : history.jobs().values()) {
-            // Failures and the runs of backfills and tasks have limits of their own, and the newest run in waves stays
-            // whole.
+            // Failures and the runs of backfills and tasks have limits of their own, and the newest run stays whole.
+            // So does the one run that reaches into a limit, however large it is.
             cluster.executions(job.name().value()).stream()
-                    .filter(e -> e.wave() == 0 || e.group() != job.state().lastGroup())
+                    .filter(e -> e.group() != job.state().lastGroup())
                     .collect(Collectors.groupingBy(
                             e -> List.of(
                                     isFailure(e),
                                     e.input().backfill().isPresent(),
                                     e.input().task().isPresent()),
-                            Collectors.counting()))
+                            Collectors.groupingBy(Execution::group, TreeMap::new, Collectors.counting())))
                     .values()
                     .stream()
-                    .filter(count -> count > cluster.settings.executionsKept() + late)
-                    .forEach(count -> history.violation("keeps " + count + " executions: " + job.name()));
+                    .filter(runs -> runs.values().stream()
+                                    .sorted(Comparator.reverseOrder())
+                                    .skip(1)
+                                    .mapToLong(size -> size)
+                                    .sum()
+                            > cluster.settings.executionsKept() + late)
+                    .forEach(runs -> history.violation("keeps too many executions of " + job.name() + ": " + runs));
         }
     }
 

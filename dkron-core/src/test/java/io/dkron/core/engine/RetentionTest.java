@@ -7,8 +7,11 @@ import static io.dkron.core.execution.ExecutionState.RUNNING;
 import static io.dkron.core.execution.ExecutionState.SUCCESS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.cluster.Member;
+import io.dkron.core.engine.run.RetentionRule;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunOrder;
+import io.dkron.core.job.RetentionLimits;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -59,7 +62,7 @@ class RetentionTest {
     }
 
     @Test
-    void aLimitThatCutsThroughARunKeepsItsCancelledExecution() {
+    void theLimitDoesNotCutThroughARun() {
         runs.save("a", "'tags':{}");
         bench.run("a");
         bench.finish(bench.orders.remove(0), CANCELLED);
@@ -69,7 +72,29 @@ class RetentionTest {
 
         run(SUCCESS);
 
-        assertThat(runs.states("a")).containsExactly(CANCELLED, SUCCESS);
+        assertThat(runs.states("a")).containsExactlyInAnyOrder(CANCELLED, SUCCESS, SUCCESS);
+        run(SUCCESS);
+        assertThat(runs.states("a")).containsExactly(SUCCESS, SUCCESS);
+    }
+
+    @Test
+    void theNewestRunOnManyNodesIsWholeAndOlderOnesLeaveTheirFailures() {
+        bench.members(
+                IntStream.range(0, 300).mapToObj(i -> bench.member("n" + i)).toArray(Member[]::new));
+        runs.save("a", "'tags':{}");
+        bench.run("a");
+        bench.finish(bench.orders.remove(7), FAILED);
+        bench.finishAll(SUCCESS);
+        runs.restart();
+        assertThat(runs.states("a")).hasSize(300);
+
+        run(SUCCESS);
+
+        assertThat(runs.states("a")).hasSize(301).startsWith(FAILED).containsOnlyOnce(FAILED);
+        assertThat(new RetentionRule(RetentionLimits.DEFAULT, 2).oldestWholeRun(bench.executions("a")))
+                .hasValue(bench.job("a").state().lastGroup());
+        assertThat(new RetentionRule(RetentionLimits.DEFAULT, 302).oldestWholeRun(bench.executions("a")))
+                .isEmpty();
     }
 
     @Test

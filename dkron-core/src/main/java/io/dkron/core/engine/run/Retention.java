@@ -92,16 +92,11 @@ public final class Retention implements LeaderTask {
 
         List<ExecutionSummary> excess =
                 new RetentionRule(keep, limit).excess(entry.kept().all());
-        delete(entry, excess.stream().filter(each -> !isNewestInWaves(entry, each.group())));
+        // The run that has started last may have ended before an older one, which has taken its room.
+        delete(
+                entry,
+                excess.stream().filter(each -> each.group() != entry.state().lastGroup()));
         expiries.set(entry.name(), keep.age().flatMap(age -> expire(entry, age, now)));
-    }
-
-    /** Such a run stays whole: its oldest executions are the ones that say why it stopped. */
-    private static boolean isNewestInWaves(JobEntry entry, long group) {
-        List<ExecutionSummary> ended = entry.kept().all();
-        return entry.definition().get(JobFields.WAVE).isPresent()
-                && (group == entry.state().lastGroup()
-                        || group == ended.get(ended.size() - 1).group());
     }
 
     /** Deletes what is too old, and returns when the next execution will be. */

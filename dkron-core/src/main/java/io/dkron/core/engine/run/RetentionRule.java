@@ -1,19 +1,23 @@
 package io.dkron.core.engine.run;
 
+import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionSummary;
 import io.dkron.core.execution.RunClass;
 import io.dkron.core.job.RetentionLimits;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /**
  * Decides which ended executions of a job are too many. Failures have a limit of their own, and so have the runs of
- * backfills and tasks, so that none of them evicts a failure. Pure.
+ * backfills and tasks, so that none of them evicts a failure. A recent run is kept whole, so the oldest of them may exceed
+ * the limit. Pure.
  *
  * @param defaultLimit executions that are kept where the job names no number of runs
  */
-record RetentionRule(RetentionLimits keep, int defaultLimit) {
+public record RetentionRule(RetentionLimits keep, int defaultLimit) {
     /** Bounds a number of runs, each of which may have many nodes and attempts. */
     private static final int MAX_EXECUTIONS = 10_000;
 
@@ -27,13 +31,13 @@ record RetentionRule(RetentionLimits keep, int defaultLimit) {
     }
 
     private void collect(List<ExecutionSummary> ended, RunClass bucket, List<ExecutionSummary> excess) {
-        Quota runs = new Quota(keep.runs(), defaultLimit);
-        Quota failures = new Quota(keep.failures(), defaultLimit);
+        Quota runs = new Quota(keep.runs(), defaultLimit, true);
+        Quota failures = new Quota(keep.failures(), defaultLimit, false);
         for (int i = ended.size() - 1; i >= 0; i--) {
             ExecutionSummary each = ended.get(i);
             if (each.bucket() == bucket) {
-                boolean recent = runs.take(each);
-                boolean recentFailure = each.failed() && failures.take(each);
+                boolean recent = runs.take(each.group());
+                boolean recentFailure = each.failed() && failures.take(each.group());
                 if (!recent && !recentFailure) {
                     excess.add(each);
                 }
@@ -41,21 +45,40 @@ record RetentionRule(RetentionLimits keep, int defaultLimit) {
         }
     }
 
+    /** The oldest regular run that is whole, if the limit is reached. Of older ones, only failures are left. */
+    public OptionalLong oldestWholeRun(List<Execution> stored) {
+        Quota runs = new Quota(keep.runs(), defaultLimit, true);
+        OptionalLong oldest = stored.stream()
+                .filter(each -> each.state().settled() && each.runClass().retainedWith() == RunClass.REGULAR)
+                .map(Execution::group)
+                .sorted(Comparator.reverseOrder())
+                .mapToLong(Long::longValue)
+                .takeWhile(runs::take)
+                .min();
+        return runs.take(Long.MAX_VALUE) ? OptionalLong.empty() : oldest;
+    }
+
     private static final class Quota {
+        private final boolean wholeRuns;
         private int runs;
         private int executions;
         private long lastGroup = Long.MIN_VALUE;
+        private boolean taken;
 
-        Quota(OptionalInt own, int defaultLimit) {
+        Quota(OptionalInt own, int defaultLimit, boolean wholeRuns) {
+            this.wholeRuns = wholeRuns;
             runs = own.orElse(defaultLimit);
             executions = own.isPresent() ? MAX_EXECUTIONS : defaultLimit;
         }
 
-        boolean take(ExecutionSummary next) {
-            runs -= next.group() == lastGroup ? 0 : 1;
+        /** Whether there is room for the next execution, which is of this group. */
+        boolean take(long group) {
+            boolean sameRun = group == lastGroup;
+            runs -= sameRun ? 0 : 1;
             executions--;
-            lastGroup = next.group();
-            return runs >= 0 && executions >= 0;
+            lastGroup = group;
+            taken = sameRun && wholeRuns ? taken : runs >= 0 && executions >= 0;
+            return taken;
         }
     }
 }

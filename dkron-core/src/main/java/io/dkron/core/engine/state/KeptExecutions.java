@@ -16,10 +16,6 @@ import java.util.stream.Collectors;
  * listed first; groups that settle meanwhile are merged with the list.
  */
 public final class KeptExecutions {
-    /** A limit that cuts through a run on several nodes then leaves no rest that looks like a success. */
-    private static final Comparator<ExecutionSummary> CANCELLED_LAST =
-            Comparator.comparing(ExecutionSummary::cancelled);
-
     private final List<ExecutionSummary> all = new ArrayList<>(0);
     private boolean known;
     private boolean asked;
@@ -58,16 +54,13 @@ public final class KeptExecutions {
                 stored.stream()
                         .filter(each -> !inMemory.contains(each.id()))
                         .sorted(Comparator.comparingLong((ExecutionSummary each) -> groupEnds.get(each.group()))
-                                .thenComparingLong(ExecutionSummary::group)
-                                .thenComparing(CANCELLED_LAST))
+                                .thenComparingLong(ExecutionSummary::group))
                         .toList());
         known = true;
     }
 
     void add(RunGroup settled) {
-        ExecutionSummary.of(settled.executions()).stream()
-                .sorted(CANCELLED_LAST)
-                .forEach(all::add);
+        all.addAll(ExecutionSummary.of(settled.executions()));
     }
 
     public void removeAll(List<ExecutionSummary> deleted) {

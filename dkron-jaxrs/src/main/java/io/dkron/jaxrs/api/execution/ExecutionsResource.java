@@ -1,11 +1,15 @@
 package io.dkron.jaxrs.api.execution;
 
 import io.dkron.core.access.Role;
+import io.dkron.core.config.Setting;
+import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.run.RetentionRule;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.execution.GroupResult;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.api.job.JobAnswers;
@@ -46,6 +50,9 @@ public class ExecutionsResource {
     private JobService jobs;
 
     @Inject
+    private Settings settings;
+
+    @Inject
     private JobAnswers answers;
 
     @GET
@@ -64,6 +71,11 @@ public class ExecutionsResource {
                 executions.shown(rows.of(all), outputLimit(call.query())),
                 ExecutionJson.View.LISTED,
                 GroupResult.statuses(all));
+        jobs.find(new JobName(job))
+                .map(found -> found.job().definition().get(JobFields.KEEP))
+                .ifPresent(keep -> new RetentionRule(keep, settings.integer(Setting.EXECUTIONS_KEPT))
+                        .oldestWholeRun(all)
+                        .ifPresent(group -> answer.header("Dkron-Oldest-Whole-Run", group)));
         return Rendered.counted(answer, call, all.size(), rows).build();
     }
 

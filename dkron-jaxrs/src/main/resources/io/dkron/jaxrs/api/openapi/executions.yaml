@@ -167,7 +167,12 @@ paths:
         '200':
           description: executions
           content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Execution'}}}}
-          headers: {X-Total-Count: {schema: {type: string}}, Link: {schema: {type: string}}}
+          headers:
+            X-Total-Count: {schema: {type: string}}
+            Link: {schema: {type: string}}
+            Dkron-Oldest-Whole-Run:
+              description: a group, once the job has reached its limit; of older regular runs, only failures are kept
+              schema: {type: string}
         default: {$ref: '#/components/responses/Problem'}
     delete:
       operationId: deleteExecutions
