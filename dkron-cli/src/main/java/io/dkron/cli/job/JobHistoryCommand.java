@@ -8,9 +8,11 @@ import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.TextTable;
 import io.dkron.core.json.Json;
+import io.dkron.core.time.Nanos;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -57,7 +59,25 @@ final class JobHistoryCommand extends ApiCommand {
                 table(answer.objects(), new JobZoneReader(api, surroundings().clock()));
         }
         out().flush();
+        if (table) {
+            noteOmissions(answer);
+        }
         return OK;
+    }
+
+    private void noteOmissions(Answer answer) {
+        List<Map<String, Object>> shown = answer.objects();
+        long total = answer.header("X-Total-Count").map(Long::parseLong).orElse(0L);
+        if (total > shown.size()) {
+            err().println(shown.size() + " of " + total + " executions are shown; raise --limit");
+        }
+        Optional<Long> whole = answer.header("Dkron-Oldest-Whole-Run").map(Long::parseLong);
+        if (whole.isPresent()
+                && (total == shown.size()
+                        || shown.stream().anyMatch(run -> Long.parseLong(Fields.number(run, "group")) < whole.get()))) {
+            err().println("of runs before " + when().zoned(Nanos.instant(whole.get()))
+                    + ", only failures are kept; see the job's keep, and executions-kept");
+        }
     }
 
     private int changes(ApiClient api) {

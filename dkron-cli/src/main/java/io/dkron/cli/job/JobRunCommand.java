@@ -152,6 +152,7 @@ final class JobRunCommand extends ApiCommand {
                 out().flush();
             }
             if (ended) {
+                RunText.total(found.get()).map(Safe::text).ifPresent(this::say);
                 return runs.succeeded(group, found.get()) ? OK : FAILED;
             }
             Duration waited = Duration.between(from, surroundings().clock().instant());

@@ -4,13 +4,19 @@ import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.When;
 import io.dkron.core.access.Origin;
 import io.dkron.core.time.Nanos;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Describes executions, queued and missed runs in lists. Stateless. */
 final class RunText {
+    private static final int MAX_NAMES = 50;
+
     private RunText() {}
 
     /** The instant that it works for; the API leaves it out if it is the start of its group. */
@@ -24,6 +30,25 @@ final class RunText {
                         .map(Nanos::instant))
                 .map(when::zoned)
                 .orElse("-");
+    }
+
+    /** Sums up an ended run on several nodes, whose executions are ordered oldest first. */
+    static Optional<String> total(List<Map<String, Object>> group) {
+        Collection<Map<String, Object>> nodes = Runs.lastAttempts(group);
+        if (nodes.size() < 2) {
+            return Optional.empty();
+        }
+        Map<String, List<String>> byEnd = nodes.stream()
+                .collect(Collectors.groupingBy(
+                        run -> Runs.isLeftOut(run) ? "not started" : Fields.text(run, "state"),
+                        TreeMap::new,
+                        Collectors.mapping(Runs::node, Collectors.toList())));
+        List<String> succeeded = Objects.requireNonNullElse(byEnd.remove("success"), List.of());
+        StringBuilder text = new StringBuilder(succeeded.size() + " of " + nodes.size() + " nodes succeeded");
+        byEnd.forEach((end, names) -> text.append("; " + names.size() + " " + end + ": ")
+                .append(names.stream().sorted().limit(MAX_NAMES).collect(Collectors.joining(", ")))
+                .append(names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : ""));
+        return Optional.of(text.toString());
     }
 
     static String trigger(Map<String, Object> run) {

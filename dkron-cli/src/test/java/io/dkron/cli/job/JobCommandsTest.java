@@ -241,6 +241,21 @@ class JobCommandsTest extends CommandTest {
     }
 
     @Test
+    void aRunOnSeveralNodesEndsWithItsTotal() {
+        server.recent("backup", "{\"group\":\"7\",\"status\":\"partially_failed\"}")
+                .executions(
+                        "backup",
+                        run("11-a", "a", "success", 2),
+                        run("10-d", "d", "failed", 1),
+                        run("9-c", "c", "failed", 1),
+                        run("8-b", "b", "success", 1),
+                        run("7-a", "a", "failed", 1));
+
+        assertThat(dkron("job", "run", "backup").ends(1).out().lines())
+                .endsWith("2 of 4 nodes succeeded; 2 failed: c, d");
+    }
+
+    @Test
     void runPrintsTheResultAndWhatWasLostOfIt() {
         String result = "{\"result\":{\"rows\":\"42\"},\"processor_errors\":[\"result: line 2 was skipped\"],";
         server.recent("backup", "{\"group\":\"7\",\"status\":\"success\"}")
