@@ -6,8 +6,10 @@ import { lastErrorLine } from '../../main/webapp/assets/js/cause.js';
 import { groupProblems } from '../../main/webapp/assets/js/overview-problems.js';
 import { executionsApi, periodOf, readFilter, runsPage } from '../../main/webapp/assets/js/runs-address.js';
 import { arrange } from '../../main/webapp/assets/js/runs-lanes.js';
+import { foldWideRuns } from '../../main/webapp/assets/js/runs-rows.js';
 import { findRuns } from '../../main/webapp/assets/js/runs-search.js';
 import { instantRangeWords, rangeWords, viewerZone } from '../../main/webapp/assets/js/time.js';
+import { failuresFirst, statusOf } from '../../main/webapp/assets/js/wide-runs.js';
 
 test('a filter comes back from its address, and what is invalid becomes the default', () => {
     const filter = { ...readFilter(''), view: 'nodes', range: '1767225600000-1767229200000', owner: 'R&D #1', state: 'failed' };
@@ -92,4 +94,16 @@ test('stalled jobs are all counted, also those whose alerts were not read', () =
     assert.deepEqual(counts({ stalledTotal: 150 }, alerts), [['stalled', 150, 2]]);
     assert.deepEqual(counts({ stalledTotal: 150 }, []), [['stalled', 150, 0]]);
     assert.deepEqual(counts({}, alerts), [['stalled', 2, 2]]);
+});
+
+test('a run on many nodes is one row, whose failures come first', () => {
+    const run = (group, node, state, attempt = 1) => ({ job_name: 'a', group, node_name: node, state, attempt });
+    const wide = [run('2', 'n1', 'success', 2), run('2', 'n1', 'failed'), run('2', 'n10', 'success'), run('2', 'n2', 'success'), run('2', 'n3', 'failed')];
+    const retried = [1, 2, 3, 4].map((attempt) => run('1', 'n1', 'failed', attempt));
+
+    assert.deepEqual(foldWideRuns([...wide, ...retried]), [wide, ...retried]);
+    assert.deepEqual(failuresFirst(wide).map((each) => `${each.node_name} ${each.state}`), ['n3 failed', 'n1 success', 'n2 success', 'n10 success', 'n1 failed']);
+    assert.equal(statusOf(wide), 'partially_failed');
+    assert.equal(statusOf(wide.slice(0, 4)), 'success');
+    assert.equal(statusOf([...wide, run('2', 'n4', 'waiting')]), 'running');
 });

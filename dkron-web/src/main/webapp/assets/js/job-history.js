@@ -1,12 +1,13 @@
 // The rows of a job's history.
 
-import { runPage, tasksPage } from './address.js';
-import { ApiError, get } from './api.js';
+import { jobApi, runPage, tasksPage } from './address.js';
+import { ApiError, get, request } from './api.js';
 import { bdi, el, instantNode, timeNode } from './dom.js';
-import { endedLate, waitsForWorker } from './patch.js';
+import { endedLate, groups, waitsForWorker } from './patch.js';
 import { resumeLink } from './situation.js';
 import { chip, waitWords } from './status.js';
 import { instant, span, zoneOfWork } from './time.js';
+import { failuresFirst, isWide, nodesButton, tally } from './wide-runs.js';
 import { number, say, sayCount } from './words.js';
 
 /**
@@ -20,10 +21,30 @@ import { number, say, sayCount } from './words.js';
  * @property {string|null} pointed the group that the address names
  * @property {string|undefined} picked the execution whose output is shown
  * @property {(execution: Execution) => void} pick
+ * @property {Set<string>} opened the runs on many nodes whose executions are shown
+ * @property {(group: string) => void} toggle
+ * @property {string|null} oldestWhole the group before which only failures are kept
  */
 
 const SAME_INSTANT = 60 * 1000; // a run that starts this near to its instant needs no note of it
 const RESUMABLE_INTERVAL = 5000; // the server reads many chain runs for that
+const HISTORY = 200;
+const WIDE_HISTORY = 5000;
+
+/**
+ * The job's newest executions; more of them if a run on many nodes would be cut.
+ * @param {string} job
+ * @param {AbortSignal} signal
+ * @returns {Promise<{executions: Execution[], total: number, oldestWhole: string|null}>}
+ */
+export async function readHistory(job, signal, count = HISTORY) {
+    const { data, response: { headers } } = await request(`${jobApi(job, 'executions')}?_end=${count}&output_size_limit=0`, { signal });
+    const total = Number(headers.get('X-Total-Count'));
+    if (count === HISTORY && total > count && groups(data).some((group) => isWide(group.members))) {
+        return readHistory(job, signal, WIDE_HISTORY);
+    }
+    return { executions: data, total, oldestWhole: headers.get('Dkron-Oldest-Whole-Run') };
+}
 
 /** The job's failed steps whose chain runs the server offers to resume. No event tells of that. */
 export class ResumableSteps {
@@ -83,7 +104,8 @@ export function queuedRows(runs, total, { name, timezone }) {
 export function historyRows(shown, view) {
     return shown.flatMap((group) => {
         const id = group.members[0].chain_run;
-        return groupRows({ ...group, resume: id && view.resumable.includes(group.group) ? resumeLink(id, view.job.name) : null }, view);
+        const rows = groupRows({ ...group, resume: id && view.resumable.includes(group.group) ? resumeLink(id, view.job.name) : null }, view);
+        return group.group === view.oldestWhole ? [...rows, el('tr', { class: 'cut' }, el('td', { colspan: '6', class: 'muted waits' }, say('job.history.cut')))] : rows;
     });
 }
 
@@ -100,10 +122,13 @@ function groupRows(group, view) {
     const nodes = new Set(group.members.map((member) => member.node_name)).size;
     const took = group.finishedAt === null ? el('span', { 'data-since': group.startedAt }) : span(group.finishedAt - group.startedAt);
     const idle = group.status === 'running' && !group.members.some((member) => member.state === 'running');
+    const [wide, open] = [isWide(group.members), view.opened.has(group.group)];
     const head = el('tr', { class: `group ${pointed ? 'pointed' : ''}` },
         el('th', { scope: 'row' }, timeNode(group.startedAt, view.job.timezone), instantNote(group, view.job.timezone)), el('td', {}, chip(idle ? 'waiting' : group.status), group.resume), el('td', {}, took),
-        el('td', { colspan: '3', class: 'muted' }, sayCount('job.group', group.members.length, number(good), number(nodes))));
-    return [head, ...group.members.map((member) => executionRow(member, group, view))];
+        wide ? el('td', { colspan: '3', class: 'muted waits' }, nodesButton(group.group, group.members, open, () => view.toggle(group.group)), tally(group.members))
+            : el('td', { colspan: '3', class: 'muted' }, sayCount('job.group', group.members.length, number(good), number(nodes))));
+    const members = wide ? failuresFirst(open ? group.members : []) : group.members;
+    return [head, ...members.map((member) => executionRow(member, group, view))];
 }
 
 /**

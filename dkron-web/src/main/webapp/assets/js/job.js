@@ -14,7 +14,7 @@ import { code, fact, pairs, parentLinks } from './facts.js';
 import { icon } from './icons.js';
 import { installed, masked, secretKeysOf } from './installed.js';
 import { aboutNodes, metadataLinks } from './job-about.js';
-import { ResumableSteps, historyRows, queuedRows } from './job-history.js';
+import { ResumableSteps, historyRows, queuedRows, readHistory } from './job-history.js';
 import { roleRefusal, runRefusal } from './job-permissions.js';
 import { UPCOMING, effectiveSchedule, scheduleNodes } from './job-schedule.js';
 import { SituationPanel } from './job-situation.js';
@@ -31,9 +31,9 @@ import { plain } from './text.js';
 import { eachSecond } from './ticker.js';
 import { TimeLine } from './time-line.js';
 import { instant, instantRangeWords, instantWords, rangeWords, span, stamp } from './time.js';
+import { failuresFirst, isWide } from './wide-runs.js';
 import { number, say, sayCount } from './words.js';
 
-const HISTORY = 200;
 const MISSED = 20;
 const QUEUED = 3;
 const REVISIONS = 50;
@@ -47,6 +47,7 @@ class Job extends Page {
     #resumable = new ResumableSteps();
     #resumeOffer = null; // only a follower's page has one
     #nextPoll = 0;
+    #opened = new Set();
     #picked = null; // the execution whose output is shown
     #pinned = false; // selected by the user; otherwise the newest is shown
 
@@ -89,9 +90,9 @@ class Job extends Page {
     }
 
     async read(signal) {
-        const [job, executions, schedule, missed, revisions, isSecret, loadedTab, pending] = await Promise.all([
+        const [job, { executions, total, oldestWhole }, schedule, missed, revisions, isSecret, loadedTab, pending] = await Promise.all([
             get(jobApi(this.name), { signal }),
-            get(`${jobApi(this.name, 'executions')}?_end=${HISTORY}&output_size_limit=0`, { signal }),
+            readHistory(this.name, signal),
             get(`${jobApi(this.name, 'schedule')}?count=${UPCOMING}`, { signal }),
             get(`${jobApi(this.name, 'missed')}?_end=${MISSED}`, { signal }),
             this.tab === 'changes' ? this.#readRevisions(signal) : this.revisions ?? null,
@@ -105,7 +106,7 @@ class Job extends Page {
             this.#resumeOffer ??= new ResumeOffer();
         }
         await this.#resumeOffer?.refresh(job, executions); // before the first draw, so that the main button does not change under the pointer
-        return { job, executions, schedule, missed, revisions, isSecret, loadedTab, pending };
+        return { job, executions, omitted: total - executions.length, oldestWhole, schedule, missed, revisions, isSecret, loadedTab, pending };
     }
 
     /** The job's situation, queued runs and running backfills. If they cannot be read, the last ones stay until the next poll. */
@@ -452,20 +453,29 @@ class Job extends Page {
         const { queue, queued } = this.pending;
         this.table.hidden = list.length + queue.length === 0;
         this.none.hidden = !this.table.hidden;
-        this.allRuns.hidden = this.executions.length < HISTORY;
+        this.allRuns.hidden = this.omitted <= 0;
         const empty = this.job.status ? 'job.history.noneKept' : 'job.history.none';
         setText(this.none, say(all.length ? 'job.history.noneInRange' : empty));
-        setText(this.shown, range === null || all.length === 0 ? '' : say('job.history.some', number(list.length), number(all.length)));
-        const key = JSON.stringify([this.#picked?.id, this.group, this.#resumable.groups, queue, queued, list.map((group) => group.members.map((e) => [group.status, e.id, e.state, e.finished_at, e.worker]))]);
+        setText(this.shown, [range === null || all.length === 0 ? '' : say('job.history.some', number(list.length), number(all.length)),
+            this.omitted > 0 ? sayCount('job.history.omitted', this.omitted) : ''].filter(Boolean).join(' \u00b7 '));
+        const key = JSON.stringify([this.#picked?.id, this.group, [...this.#opened], this.oldestWhole, this.#resumable.groups, queue, queued, list.map((group) => group.members.map((e) => [group.status, e.id, e.state, e.finished_at, e.worker]))]);
         setChildren(this.tbody, key, () => {
             const focused = this.tbody.contains(document.activeElement) ? document.activeElement.dataset.id : null;
             if (focused) {
                 queueMicrotask(() => this.tbody.querySelector(`[data-id="${CSS.escape(focused)}"]`)?.focus());
             }
             const job = { name: this.name, timezone: this.#zone() };
-            const view = { job, resumable: this.#resumable.groups, pointed: this.group, picked: this.#picked?.id, pick: (execution) => this.#pick(execution, true) };
+            const view = { job, resumable: this.#resumable.groups, pointed: this.group, picked: this.#picked?.id, pick: (execution) => this.#pick(execution, true),
+                opened: this.#opened, oldestWhole: this.oldestWhole, toggle: (group) => this.#toggle(group) };
             return [queuedRows(queue, queued, job), historyRows(list, view)];
         });
+    }
+
+    #toggle(group) {
+        if (!this.#opened.delete(group)) {
+            this.#opened.add(group);
+        }
+        this.#drawHistory();
     }
 
     #drawLines(list, range, now) {
@@ -504,8 +514,10 @@ class Job extends Page {
     }
 
     #pickGroup(group) {
-        const execution = this.executions.find((known) => String(known.group) === group);
+        const members = this.executions.filter((known) => String(known.group) === group);
+        const [execution] = isWide(members) ? failuresFirst(members) : members;
         if (execution) {
+            this.#opened.add(group);
             this.group = group;
             this.#pick(execution, true);
         }
@@ -514,15 +526,15 @@ class Job extends Page {
     /** Shows the newest execution's output, unless the user selected another one. */
     #follow() {
         if (this.group && !this.#picked) {
-            const pointed = this.executions.find((execution) => String(execution.group) === this.group);
-            if (pointed) {
-                this.#pick(pointed, true);
+            this.#pickGroup(this.group);
+            if (this.#picked) {
                 return;
             }
         }
         const started = this.executions.filter(({ state }) => state !== 'waiting');
         if (!this.#pinned && started.length > 0) {
-            const [newest] = groups(started)[0].members.slice(-1);
+            const [{ members }] = groups(started);
+            const [newest] = isWide(members) ? failuresFirst(members) : members.slice(-1);
             if (newest.id !== this.#picked?.id) {
                 this.#pick(newest, false);
             }

@@ -1,16 +1,17 @@
 // The runs as a table.
 
-import { runPage, tasksPage } from './address.js';
+import { jobPage, runPage, tasksPage } from './address.js';
 import { causeNode } from './cause.js';
 import { bdi, el, instantNode, setNodes, timeNode } from './dom.js';
 import { table } from './panels.js';
 import { endedLate } from './patch.js';
 import { nodeTimeline } from './runs-address.js';
-import { ownInstant } from './runs-rows.js';
+import { foldWideRuns, ownInstant } from './runs-rows.js';
 import { resumeLink } from './situation.js';
 import { chip } from './status.js';
 import { plain } from './text.js';
 import { instant, instantRangeWords, span, zoneOfWork } from './time.js';
+import { failuresFirst, nodesButton, statusOf, tally } from './wide-runs.js';
 import { number, say } from './words.js';
 
 /** @typedef {import('./runs-rows.js').Started} Started */
@@ -23,19 +24,63 @@ export class RunTable {
     #body = el('tbody', { role: 'rowgroup' });
     /** @type {Map<string, HTMLElement>} */
     #rows = new Map();
+    /** @type {(Started|Unstarted)[]} */
+    #shown = [];
+    /** @type {Set<string>} */
+    #opened = new Set();
 
     node = table('runs', say('runs.table.runs'), COLUMNS, 'runs.column', this.#body);
 
     /** @param {(Started|Unstarted)[]} runs */
     show(runs) {
         const before = this.#rows;
-        this.#rows = new Map(runs.map((run) => {
-            const key = JSON.stringify(run);
-            return [key, before.get(key) ?? el('tr', { role: 'row', class: 'why' in run ? 'unstarted' : null },
-                ('why' in run ? unstartedCells(run) : startedCells(run)).map((cell, i) => el('td', { role: 'cell', class: `c-${COLUMNS[i]}` }, cell)))];
-        }));
+        const focused = this.#body.querySelector('.nodes:focus')?.getAttribute('data-id');
+        this.#rows = new Map();
+        const add = (/** @type {unknown} */ content, /** @type {string|null} */ kind, /** @type {() => unknown[]} */ cells) => {
+            const key = JSON.stringify([content, kind]);
+            this.#rows.set(key, before.get(key) ?? el('tr', { role: 'row', class: kind }, cells().map((cell, i) => el('td', { role: 'cell', class: `c-${COLUMNS[i]}` }, cell))));
+        };
+        for (const row of foldWideRuns(runs)) {
+            if (Array.isArray(row)) {
+                const id = `${row[0].job_name} ${row[0].group}`;
+                const open = this.#opened.has(id);
+                add([id, open, row], 'wide', () => wideCells(row, nodesButton(id, row, open, () => this.#toggle(id))));
+                failuresFirst(open ? row : []).forEach((run) => add(run, 'within', () => startedCells(run)));
+            } else {
+                add(row, 'why' in row ? 'unstarted' : null, () => ('why' in row ? unstartedCells(row) : startedCells(row)));
+            }
+        }
+        this.#shown = runs;
         setNodes(this.#body, [...this.#rows.values()]);
+        if (focused) {
+            this.#body.querySelector(`[data-id="${CSS.escape(focused)}"]`)?.focus();
+        }
     }
+
+    /** @param {string} id */
+    #toggle(id) {
+        if (!this.#opened.delete(id)) {
+            this.#opened.add(id);
+        }
+        this.show(this.#shown);
+    }
+}
+
+/** @param {Started[]} members @param {HTMLElement} button */
+function wideCells(members, button) {
+    const [first] = failuresFirst(members);
+    const start = Math.min(...members.map((run) => Number(instant(run.started_at))));
+    const end = Math.max(...members.map((run) => instant(run.finished_at) ?? Infinity));
+    const resumable = members.find((run) => run.resumable);
+    return [
+        chip(statusOf(members)),
+        [el('a', { class: 'job-name', href: `${jobPage(first.job_name)}?group=${first.group}` }, bdi(first.job_name)), note(tally(members)),
+            resumable?.chain_run ? resumeLink(resumable.chain_run, first.job_name) : null],
+        [timeNode(start), worksFor(first)],
+        end === Infinity ? el('span', { 'data-since': start }) : span(end - start),
+        button,
+        triggerOf({ ...first, attempt: 1 }),
+    ];
 }
 
 /** @param {Started} run */

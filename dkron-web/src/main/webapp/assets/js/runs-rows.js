@@ -4,6 +4,7 @@ import { jobPage, pipelinePage } from './address.js';
 import { missedWords } from './missed.js';
 import { waitWords } from './status.js';
 import { instant } from './time.js';
+import { isWide } from './wide-runs.js';
 import { number, say } from './words.js';
 
 /**
@@ -95,4 +96,23 @@ export function groupTime({ group }) {
 export function inOrder(runs, unstarted) {
     const time = (/** @type {Started|Unstarted} */ row) => ('why' in row ? Math.min(row.last, Number.MAX_VALUE) : groupTime(row));
     return [...runs, ...unstarted].sort((a, b) => time(b) - time(a));
+}
+
+/**
+ * Replaces the executions of each run on many nodes by one list of them.
+ * @template {Started|Unstarted} T
+ * @param {T[]} rows
+ * @returns {(T|Started[])[]}
+ */
+export function foldWideRuns(rows) {
+    /** @type {Map<unknown, T[]>} */
+    const byRun = new Map();
+    for (const row of rows) {
+        const key = 'why' in row ? row : `${row.job_name} ${row.group}`;
+        byRun.set(key, byRun.get(key) ?? []).get(key)?.push(row);
+    }
+    return [...byRun.values()].flatMap((own) => {
+        const members = /** @type {Started[]} */ (own);
+        return /** @type {(T|Started[])[]} */ (isWide(members) ? [members] : own);
+    });
 }

@@ -3,7 +3,7 @@
 import { request } from './api.js';
 import { readZone } from './job-zones.js';
 import { UNSTARTED, apiQuery, executionsApi, periodOf } from './runs-address.js';
-import { groupTime, markResumable, missedRun, ownInstant, queuedRun, unreachedRun } from './runs-rows.js';
+import { foldWideRuns, groupTime, markResumable, missedRun, ownInstant, queuedRun, unreachedRun } from './runs-rows.js';
 
 /**
  * @typedef {import('./runs-address.js').Filter} Filter
@@ -115,8 +115,9 @@ async function readRuns(filter, now, signal) {
     /** @type {Run[]} */
     const runs = [];
     let next = filter.cursor;
+    let missing = wanted;
     for (let requests = 0; requests < MAX_REQUESTS; requests++) {
-        const limit = Math.min(PAGE_LIMIT, wanted - runs.length);
+        const limit = Math.min(PAGE_LIMIT, missing);
         let page;
         try {
             page = await request(executionsApi({ ...filter, cursor: next }, now, limit), { signal });
@@ -128,7 +129,9 @@ async function readRuns(filter, now, signal) {
         }
         runs.push(...page.data);
         next = /[?&]cursor=([\w-]+)>; rel="next"/.exec(page.response.headers.get('Link') ?? '')?.[1] ?? '';
-        if (!next || runs.length >= wanted || new Set(runs.map((run) => run.job_name)).size > TIMELINE_ROWS) {
+        const rows = filter.view === 'list' ? foldWideRuns(runs) : runs;
+        missing = Array.isArray(rows.at(-1)) ? PAGE_LIMIT : wanted - rows.length; // a run on many nodes is read to its end
+        if (!next || missing <= 0 || new Set(runs.map((run) => run.job_name)).size > TIMELINE_ROWS) {
             break;
         }
     }
