@@ -42,9 +42,14 @@ public final class ClockOffsets implements AutoCloseable {
     /** Two rounds fit into the age that the engine accepts of a measurement. */
     public static final Duration SERVERS_EACH = Duration.ofSeconds(4);
 
-    public static final Duration LEADER_EACH = Duration.ofSeconds(10);
+    /** Shorter than the keep-alive time of RPC, so that neither end has to ping the connection besides. */
+    public static final Duration LEADER_EACH = Duration.ofSeconds(9);
+
     private static final Logger LOG = System.getLogger(ClockOffsets.class.getName());
     private static final int SAMPLES = 4;
+    /** A sample with at most this error needs no better one. The leader answers every agent, so each request counts. */
+    private static final long PRECISE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private static final long ANSWER_MILLIS = 2_000;
     private static final double WARN_ABOVE = 1;
 
@@ -182,7 +187,7 @@ public final class ClockOffsets implements AutoCloseable {
 
     /** Asks once more, or ends with the best of the answers. */
     private void next(Peer peer, int left, Optional<Sample> best) {
-        if (left == 0) {
+        if (left == 0 || (best.isPresent() && best.get().errorNanos() <= PRECISE_NANOS)) {
             ended(peer, best);
             return;
         }
