@@ -6,12 +6,10 @@ import io.dkron.core.cluster.Fence;
 import io.dkron.core.cluster.MemberStatus;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -25,15 +23,18 @@ import org.jgroups.stack.IpAddress;
 final class Conversation implements Joining.Door {
     private static final Logger LOG = System.getLogger(Gossip.class.getName());
     private static final long TICK_MILLIS = 1_000;
+    /** Publishing takes time for each member, here and in every listener. This pause keeps its share of time constant. */
+    private static final long PUBLISH_PAUSE_PER_MEMBER = TimeUnit.MICROSECONDS.toNanos(250);
 
     private final GossipConfig config;
-    private final GossipTransport transport;
-    private final long begun = System.nanoTime();
+    private final GossipNetwork network;
+    private final long begun;
     private final MemberMemory memory;
     private final MemberTable table;
-    private final GossipThread thread = new GossipThread(this::publish);
+    private final GossipThread thread;
     private final GossipContext context;
-    private final Neighbours neighbours = new Neighbours();
+    private final Neighbours neighbours;
+    private final MemberDirectory directory = new MemberDirectory();
     private final Publication publication;
     private final Heartbeats heartbeats;
     private final Joining joining;
@@ -43,43 +44,40 @@ final class Conversation implements Joining.Door {
     private final DigestComparison digests;
     private final PacketReader reader;
     private volatile boolean newServer;
-    private volatile MemberDirectory directory;
 
     Conversation(
             GossipConfig config,
             Peer self,
-            MessageSender sender,
-            GossipTransport transport,
+            GossipNetwork network,
+            GossipRuntime runtime,
             GossipHost host,
             ChangeListeners listeners,
             Consumer<Picture> readers) {
         this.config = config;
-        this.transport = transport;
+        this.network = network;
+        this.begun = runtime.now();
+        this.thread = new GossipThread(runtime, this::publish);
         MemberRecord own = new MemberRecord(
-                self,
-                ThreadLocalRandom.current().nextLong(),
-                System.currentTimeMillis(),
-                1,
-                Optional.empty(),
-                false,
-                System.nanoTime());
+                self, runtime.random().nextLong(), runtime.wall().millis(), 1, Optional.empty(), false, begun);
         this.memory = MemberMemory.open(config.memory(), own.id(), begun);
         this.table = new MemberTable(own, this::changed);
-        this.context =
-                new GossipContext(thread, table, new MemberMessages(table, sender), new Participation(host, listeners));
+        this.neighbours = new Neighbours(table);
+        this.context = new GossipContext(
+                thread, table, new MemberMessages(table, network), new Participation(host, listeners), runtime);
         this.publication = new Publication(table, memory, host, listeners, readers);
-        HeartbeatMessages messages = new HeartbeatMessages(() -> directory, sender, this::failed);
-        this.heartbeats = new Heartbeats(config.timing(), messages, System::nanoTime);
-        this.joining = new Joining(config, transport.address(), this);
+        HeartbeatMessages messages = new HeartbeatMessages(directory, network, this::failed);
+        this.heartbeats = new Heartbeats(config.timing(), messages, runtime);
+        this.joining = new Joining(config, network.address(), this, runtime);
         this.news = new NewsSender(context, neighbours);
         this.greetings = new Greetings(context, config.timing(), joining);
-        this.reconnecting = new Reconnecting(table, greetings, config.timing().reconnect());
-        this.digests =
-                new DigestComparison(context, news, messages, config.timing().sync());
-        NewsMerger merger = new NewsMerger(context, heartbeats);
+        this.reconnecting =
+                new Reconnecting(context, neighbours, greetings, config.timing().reconnect());
+        this.digests = new DigestComparison(
+                context, neighbours, news, messages, config.timing().sync());
+        NewsMerger merger = new NewsMerger(context, heartbeats, news, config.timing());
         JoinRequests requests = new JoinRequests(context, merger, neighbours, heartbeats);
-        PacketHandler handler = new PacketHandler(context, requests, greetings, merger, neighbours, heartbeats);
-        this.reader = new PacketReader(() -> directory, thread, heartbeats, messages, digests, handler);
+        PacketHandler handler = new PacketHandler(context, requests, greetings, merger, neighbours, heartbeats, news);
+        this.reader = new PacketReader(directory, thread, heartbeats, messages, digests, handler);
         publish();
     }
 
@@ -102,19 +100,36 @@ final class Conversation implements Joining.Door {
         thread.changed();
         news.add(change.after());
         publication.changed(change);
+        if (!change.after().id().equals(table.self().id())) {
+            otherChanged(change.after());
+        }
+    }
+
+    private void otherChanged(MemberRecord member) {
+        boolean wasPresent = directory.byId(member.id()).isPresent();
+        directory.changed(member);
+        if (wasPresent != member.present()) {
+            neighbours.changed(member, context.now());
+        }
+        if (wasPresent && !member.present()) {
+            heartbeats.forget(member);
+            if (member.status() == MemberStatus.FAILED) {
+                network.hangUp(MessageSender.addressOf(member));
+            }
+        }
     }
 
     private void publish() {
-        List<MemberRecord> others = table.others();
-        directory = MemberDirectory.of(table);
-        neighbours.present(others, System.nanoTime());
-        heartbeats.watch(neighbours.watched(table.self(), others), others);
-        if (!others.isEmpty()) {
+        directory.updateHeartbeat(table);
+        Ring ring = neighbours.ring(context.now());
+        heartbeats.watch(ring.watched(), ring.next(Heartbeats.HELPERS + 1)); // one of them may be the silent one
+        if (!alone()) {
             joining.met();
         }
         Peer self = table.self().peer();
         newServer = self.member().server() && self.clusterId().isEmpty();
-        publication.publish(joining.joined());
+        publication.publish(joining.joined(), context.now());
+        thread.pausePublishing(directory.size() * PUBLISH_PAUSE_PER_MEMBER);
     }
 
     // ---- what this node says of itself
@@ -124,7 +139,7 @@ final class Conversation implements Joining.Door {
         MemberRecord self = table.self();
         Peer peer = change.apply(self);
         if (!peer.equals(self.peer())) {
-            table.say(peer, self.lead(), System.nanoTime(), "this node says so");
+            table.say(peer, self.lead(), context.now(), "this node says so");
             thread.publish();
         }
     }
@@ -132,7 +147,7 @@ final class Conversation implements Joining.Door {
     /** Claims to lead, or no longer does. For gossip's thread. */
     void claim(Optional<Fence> lead) {
         if (!lead.equals(table.self().lead())) {
-            table.say(table.self().peer(), lead, System.nanoTime(), "lead");
+            table.say(table.self().peer(), lead, context.now(), "lead");
             thread.publish();
         }
     }
@@ -167,6 +182,10 @@ final class Conversation implements Joining.Door {
         reader.received(from, bytes, offset, length);
     }
 
+    void received(IpAddress from, Wire.Packet packet) {
+        reader.received(from, packet);
+    }
+
     void connectionLost(IpAddress address) {
         directory.at(address).ifPresent(heartbeats::suspect);
     }
@@ -186,15 +205,14 @@ final class Conversation implements Joining.Door {
             Optional<MemberRecord> known =
                     table.byId(member.id()).filter(now -> now.present() && now.sameProcess(member));
             if (known.isPresent() && !context.participation().ended()) {
-                table.put(known.get().in(MemberStatus.FAILED, System.nanoTime()), cause);
-                transport.hangUp(MessageSender.addressOf(member));
+                table.put(known.get().in(MemberStatus.FAILED, context.now()), cause);
             }
         });
     }
 
     /** What this node knows of a present member. */
     Optional<MemberRecord> present(String id) {
-        return Optional.ofNullable(directory.byId().get(id));
+        return directory.byId(id);
     }
 
     // ---- joining
@@ -211,7 +229,7 @@ final class Conversation implements Joining.Door {
 
     @Override
     public boolean alone() {
-        return directory.byId().isEmpty();
+        return directory.size() == 0;
     }
 
     @Override
@@ -252,7 +270,7 @@ final class Conversation implements Joining.Door {
         if (holder.get().present()) {
             return Forgotten.ALIVE;
         }
-        table.put(holder.get().asForgotten(System.nanoTime()), "an operator asked for it");
+        table.put(holder.get().asForgotten(context.now()), "an operator asked for it");
         thread.publish();
         return Forgotten.DONE;
     }
@@ -261,12 +279,12 @@ final class Conversation implements Joining.Door {
         if (context.participation().ended()) {
             return;
         }
-        long now = System.nanoTime();
-        if (neighbours.settled(now)) {
+        long now = context.now();
+        if (neighbours.due(now)) {
             thread.changed();
         }
         forgetExpired(now);
-        reconnecting.greetOne(now);
+        reconnecting.greetOne(now, withoutServer());
         digests.askOne(now);
     }
 

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -19,18 +18,22 @@ final class DigestComparison {
     private static final long SETTLED = TimeUnit.SECONDS.toNanos(2);
 
     private final GossipContext context;
+    private final Neighbours neighbours;
     private final NewsSender news;
     private final Heartbeats.Links links;
     private final long pause;
     private final Map<String, Integer> differences = new ConcurrentHashMap<>();
-    private long lastAsked = System.nanoTime();
+    private long lastAsked;
 
-    /** @param pause between two comparisons with a random member */
-    DigestComparison(GossipContext context, NewsSender news, Heartbeats.Links links, Duration pause) {
+    /** @param pause between two comparisons with a random neighbour */
+    DigestComparison(
+            GossipContext context, Neighbours neighbours, NewsSender news, Heartbeats.Links links, Duration pause) {
         this.context = context;
+        this.neighbours = neighbours;
         this.news = news;
         this.links = links;
         this.pause = pause.toNanos();
+        this.lastAsked = context.now();
     }
 
     /** That member knows the same. */
@@ -38,15 +41,15 @@ final class DigestComparison {
         differences.remove(id);
     }
 
-    /** Asks a random member for its digest when it is time; one difference is enough then. */
+    /** Asks a random neighbour for its digest when it is time; one difference is enough then. */
     void askOne(long now) {
         if (now - lastAsked <= pause) {
             return;
         }
         lastAsked = now;
-        List<MemberRecord> others = context.table().others();
+        List<MemberRecord> others = neighbours.told(now);
         if (!others.isEmpty()) {
-            MemberRecord one = others.get(ThreadLocalRandom.current().nextInt(others.size()));
+            MemberRecord one = others.get(context.runtime().random().nextInt(others.size()));
             differences.put(one.id(), DIFFERENCES - 1);
             links.ping(one);
         }

@@ -74,7 +74,8 @@ public final class Gossip implements Peers, AutoCloseable {
         }
         Peer known = withAddress(self, transport.address());
         this.picture = new Picture(known, List.of(known), Optional.empty(), known.clusterId(), !config.joins());
-        this.conversation = new Conversation(config, known, sender, transport, host, listeners, this::publish);
+        this.conversation =
+                new Conversation(config, known, sender, GossipRuntime.system(), host, listeners, this::publish);
     }
 
     /**

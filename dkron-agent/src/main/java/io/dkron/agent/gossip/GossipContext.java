@@ -6,4 +6,13 @@ package io.dkron.agent.gossip;
  * @param table what this node knows of the members
  * @param messages sends what the table holds
  */
-record GossipContext(GossipThread thread, MemberTable table, MemberMessages messages, Participation participation) {}
+record GossipContext(
+        GossipThread thread,
+        MemberTable table,
+        MemberMessages messages,
+        Participation participation,
+        GossipRuntime runtime) {
+    long now() {
+        return runtime.now();
+    }
+}

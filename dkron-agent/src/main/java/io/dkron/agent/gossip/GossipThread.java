@@ -1,13 +1,12 @@
 package io.dkron.agent.gossip;
 
-import io.dkron.agent.process.DaemonThreads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -16,18 +15,21 @@ import java.util.concurrent.TimeUnit;
  */
 final class GossipThread implements AutoCloseable {
     private static final Logger LOG = System.getLogger(Gossip.class.getName());
-    private static final long PUBLISH_MILLIS = 10;
+    private static final long PUBLISH_DELAY = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Runnable publish;
-    private final ScheduledThreadPoolExecutor executor;
+    private final GossipRuntime runtime;
+    private final ScheduledExecutorService executor;
     private boolean changed;
     private boolean publishing;
+    private long nextPublication;
 
     /** @param publish shows other threads what changed; called on this thread, once for changes that come together */
-    GossipThread(Runnable publish) {
+    GossipThread(GossipRuntime runtime, Runnable publish) {
         this.publish = publish;
-        this.executor = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("dkron-gossip"));
-        executor.setRemoveOnCancelPolicy(true);
+        this.runtime = runtime;
+        this.executor = runtime.threads().apply("dkron-gossip");
+        this.nextPublication = runtime.now();
     }
 
     /** Runs a task after those that wait; after {@link #close} it does nothing. */
@@ -64,6 +66,11 @@ final class GossipThread implements AutoCloseable {
         changed = true;
     }
 
+    /** Further changes are collected for so long, unless {@link #publish} is called. */
+    void pausePublishing(long nanos) {
+        nextPublication = runtime.now() + nanos;
+    }
+
     /** Publishes now what changed. */
     void publish() {
         publishing = false;
@@ -77,7 +84,7 @@ final class GossipThread implements AutoCloseable {
                 task.run();
                 if (changed && !publishing) {
                     publishing = true;
-                    schedule(this::publish, TimeUnit.MILLISECONDS.toNanos(PUBLISH_MILLIS));
+                    schedule(this::publish, Math.max(PUBLISH_DELAY, nextPublication - runtime.now()));
                 }
             } catch (RejectedExecutionException e) {
                 LOG.log(Level.DEBUG, "gossip is closed");

@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param probe pause between two heartbeats to a watched member
  * @param timeout silence after which a member counts as failed; several members were asked for it before
- * @param sync pause between two comparisons with a random member
+ * @param sync pause between two comparisons with a random neighbour
  * @param reconnect longest pause between two tries to reach a failed member again
  */
 public record GossipTiming(Duration probe, Duration timeout, Duration sync, Duration reconnect) {

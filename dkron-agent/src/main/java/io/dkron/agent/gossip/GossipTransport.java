@@ -18,7 +18,10 @@ import org.jgroups.stack.IpAddress;
  */
 final class GossipTransport extends TCP {
     private static final int CONNECT_MILLIS = 1_000;
-    private static final int IDLE_MILLIS = 60_000;
+    /** A connection on which nothing arrived for so long is closed. Heartbeats keep those of neighbours open. */
+    static final int IDLE_MILLIS = 15_000;
+
+    static final int IDLE_CHECK_MILLIS = 5_000;
     private static final int LONGEST_MESSAGE = 64 << 20;
     /** JGroups' own, named by this class; not every way it logs can be set through JGroups. Held, for levels are. */
     private static final Logger JGROUPS_LOG = Logger.getLogger(GossipTransport.class.getName());
@@ -45,9 +48,8 @@ final class GossipTransport extends TCP {
         setSocketFactory(GreetedServerSocket.factory());
         setMessageProcessingPolicy("all-direct");
         setBundlerType("no-bundler");
-        time_service_interval = 5_000; // only for the age of connections
-        reaper_interval =
-                IDLE_MILLIS / 2; // the ring changes as members come: connections to former neighbours are closed
+        time_service_interval = IDLE_CHECK_MILLIS; // only for the age of connections
+        reaper_interval = IDLE_CHECK_MILLIS;
         conn_expire_time = IDLE_MILLIS;
         logical_addr_cache_reaper_interval = 0;
         useVirtualThreads(false);
@@ -76,8 +78,14 @@ final class GossipTransport extends TCP {
         return srv != null && srv.connectionEstablishedTo(address);
     }
 
+    /** A graceful close writes to the connection, which blocks if the other end has stopped reading. */
     void hangUp(Address address) {
         if (srv != null) {
+            srv.forAllConnections((peer, connection) -> {
+                if (peer.equals(address)) {
+                    connection.setClosedGracefully(true); // so that nothing is written
+                }
+            });
             srv.closeConnection(address, false);
         }
     }
@@ -108,7 +116,9 @@ final class GossipTransport extends TCP {
 
     @Override
     public void connectionClosed(Connection connection) {
-        if (connected && !connection.isClosedGracefully() && connection.peerAddress() != null) {
+        // JGroups marks only the other end's close as graceful, not the one that it makes here for being idle.
+        boolean intended = connection.isClosedGracefully() || connection.isExpired(System.nanoTime());
+        if (connected && !intended && connection.peerAddress() != null) {
             listener.lost(connection.peerAddress());
         }
     }

@@ -6,8 +6,6 @@ import io.dkron.agent.log.RateLimitedLog;
 import io.dkron.agent.log.VisibleText;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jgroups.stack.IpAddress;
 
@@ -16,14 +14,13 @@ final class Greetings {
     private static final Logger LOG = System.getLogger(Gossip.class.getName());
     private static final long PAUSE = TimeUnit.SECONDS.toNanos(1);
     private static final long NAME_RETRY = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final int MOST_REMEMBERED = 1_000;
 
     private final GossipContext context;
     private final GossipTiming timing;
     private final Joining joining;
-    private final Map<IpAddress, Long> greeted = new HashMap<>();
     private final RateLimitedLog log = new RateLimitedLog(System::nanoTime);
     private long nameRefusedSince;
+    private boolean strangerGreeted;
 
     Greetings(GossipContext context, GossipTiming timing, Joining joining) {
         this.context = context;
@@ -33,20 +30,16 @@ final class Greetings {
 
     void greet(IpAddress address) {
         if (!context.participation().ended()) {
-            long alone = context.table().others().isEmpty() ? 1 : 0;
+            long alone = context.table().countOthers() == 0 ? 1 : 0;
             context.messages().send(address, Kind.HELLO, alone, "");
         }
     }
 
-    /** Greets a node that sent something and is no member here, once a second at most. */
+    /** Greets a node that sent something and is no member here. One a second is enough: its answer names all others. */
     void greetStranger(IpAddress from) {
-        long now = System.nanoTime();
-        Long before = greeted.get(from);
-        if (before == null || now - before > PAUSE) {
-            if (greeted.size() > MOST_REMEMBERED) {
-                greeted.clear();
-            }
-            greeted.put(from, now);
+        if (!strangerGreeted) {
+            strangerGreeted = true;
+            context.thread().schedule(() -> strangerGreeted = false, PAUSE);
             greet(from);
         }
     }
@@ -78,7 +71,7 @@ final class Greetings {
 
     /** The member that has the name may have failed unnoticed: asks again until that must have been found out. */
     private void nameRefused(IpAddress from, String text) {
-        long now = System.nanoTime();
+        long now = context.now();
         if (nameRefusedSince == 0) {
             nameRefusedSince = now;
         }

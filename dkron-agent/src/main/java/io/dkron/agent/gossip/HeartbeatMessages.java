@@ -3,52 +3,49 @@ package io.dkron.agent.gossip;
 import io.dkron.agent.gossip.Wire.Kind;
 import io.dkron.agent.gossip.Wire.Packet;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import org.jgroups.stack.IpAddress;
 
 /** Sends heartbeats and the answers to them, with what this node published last. Safe for many threads. */
 final class HeartbeatMessages implements Heartbeats.Links {
-    private final Supplier<MemberDirectory> directory;
-    private final MessageSender sender;
+    private final MemberDirectory directory;
+    private final GossipNetwork network;
     private final BiConsumer<MemberRecord, String> failed;
 
     /** @param failed gets each member that is gone, and how that was found out */
-    HeartbeatMessages(
-            Supplier<MemberDirectory> directory, MessageSender sender, BiConsumer<MemberRecord, String> failed) {
+    HeartbeatMessages(MemberDirectory directory, GossipNetwork network, BiConsumer<MemberRecord, String> failed) {
         this.directory = directory;
-        this.sender = sender;
+        this.network = network;
         this.failed = failed;
     }
 
     @Override
     public void ping(MemberRecord target) {
-        Packet own = directory.get().heartbeat();
-        sender.send(MessageSender.addressOf(target), packet(own, Kind.PING, List.of(), own.number(), target.id()));
+        Packet own = directory.heartbeat();
+        network.send(MessageSender.addressOf(target), packet(own, Kind.PING, List.of(), own.number(), target.id()));
     }
 
     @Override
     public void ask(MemberRecord helper, MemberRecord target) {
-        Packet own = directory.get().heartbeat();
-        sender.send(MessageSender.addressOf(helper), packet(own, Kind.ASK, List.of(target.brief()), 0, target.id()));
+        Packet own = directory.heartbeat();
+        network.send(MessageSender.addressOf(helper), packet(own, Kind.ASK, List.of(target.brief()), 0, target.id()));
     }
 
     @Override
     public void answered(IpAddress asker, MemberRecord target) {
-        Packet own = directory.get().heartbeat();
-        sender.send(asker, packet(own, Kind.PONG, List.of(target.brief()), own.number(), target.id()));
+        Packet own = directory.heartbeat();
+        network.send(asker, packet(own, Kind.PONG, List.of(target.brief()), own.number(), target.id()));
     }
 
     /** Answers a heartbeat at once, on the caller's thread. */
     void answer(IpAddress from, Packet ping) {
-        Packet own = directory.get().heartbeat();
+        Packet own = directory.heartbeat();
         List<MemberRecord> known = ping.records().stream() // only a CloneDetector sends one
                 .limit(1)
-                .flatMap(asked -> Optional.ofNullable(directory.get().byId().get(asked.id())).stream())
+                .flatMap(asked -> directory.byId(asked.id()).stream())
                 .map(MemberRecord::brief)
                 .toList();
-        sender.sendNow(from, packet(own, Kind.PONG, known, own.number(), ping.text()));
+        network.sendNow(from, packet(own, Kind.PONG, known, own.number(), ping.text()));
     }
 
     private static Packet packet(Packet own, Kind kind, List<MemberRecord> records, long number, String text) {

@@ -1,19 +1,13 @@
 package io.dkron.agent.gossip;
 
-import io.dkron.agent.process.DaemonThreads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jgroups.stack.IpAddress;
 
 /**
@@ -23,24 +17,22 @@ import org.jgroups.stack.IpAddress;
  */
 final class Heartbeats implements AutoCloseable {
     private static final Logger LOG = System.getLogger(Heartbeats.class.getName());
-    private static final int HELPERS = 3;
+    static final int HELPERS = 3;
     private static final int TIMEOUTS_OF_A_DOUBT = 3;
 
     private final GossipTiming timing;
     private final Links links;
-    private final LongSupplier clock;
+    private final GossipRuntime runtime;
     private final Map<String, Long> heard = new ConcurrentHashMap<>();
-    private final Map<String, Long> doubtedSince = new ConcurrentHashMap<>();
+    private final Map<String, Doubt> doubts = new ConcurrentHashMap<>();
     private final Map<String, Long> lost = new ConcurrentHashMap<>();
     private final Map<String, Map<IpAddress, Long>> askers = new ConcurrentHashMap<>();
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread made = DaemonThreads.named("dkron-gossip-heartbeat").newThread(task);
-        made.setPriority(Thread.MAX_PRIORITY);
-        return made;
-    });
+    private final ScheduledExecutorService thread;
     private volatile List<MemberRecord> watched = List.of();
-    private volatile List<MemberRecord> others = List.of();
+    private volatile List<MemberRecord> helpers = List.of();
     private long lastBeat;
+
+    private record Doubt(MemberRecord member, long since) {}
 
     /** Sends the messages of heartbeats, and takes their verdict. */
     interface Links {
@@ -53,36 +45,40 @@ final class Heartbeats implements AutoCloseable {
         void failed(MemberRecord member, String cause);
     }
 
-    /** @param clock nanoseconds, as {@link System#nanoTime()} counts them */
-    Heartbeats(GossipTiming timing, Links links, LongSupplier clock) {
+    Heartbeats(GossipTiming timing, Links links, GossipRuntime runtime) {
         this.timing = timing;
         this.links = links;
-        this.clock = clock;
-        this.lastBeat = clock.getAsLong();
+        this.runtime = runtime;
+        this.thread = runtime.threads().apply("dkron-gossip-heartbeat");
+        this.lastBeat = runtime.now();
     }
 
     void start() {
         long probe = timing.probe().toNanos();
-        thread.scheduleWithFixedDelay(
-                this::beat, ThreadLocalRandom.current().nextLong(probe), probe, TimeUnit.NANOSECONDS);
+        thread.scheduleWithFixedDelay(this::beat, runtime.random().nextLong(probe), probe, TimeUnit.NANOSECONDS);
     }
 
-    /** The members changed. */
-    void watch(List<MemberRecord> newWatched, List<MemberRecord> newOthers) {
-        long now = clock.getAsLong();
+    /** The members changed. @param newHelpers are asked to try a member that does not answer */
+    void watch(List<MemberRecord> newWatched, List<MemberRecord> newHelpers) {
+        long now = runtime.now();
         List<MemberRecord> before = watched;
         newWatched.stream()
                 .filter(e -> before.stream().noneMatch(e::sameProcess))
                 .forEach(e -> heard.put(e.id(), now));
-        others = newOthers;
+        helpers = newHelpers;
         watched = newWatched;
-        heard.keySet().removeIf(id -> newOthers.stream().noneMatch(e -> e.id().equals(id)));
-        doubtedSince.keySet().removeIf(id -> newOthers.stream().noneMatch(e -> e.id().equals(id)));
+    }
+
+    /** A member failed or left. If it comes back, its silence until then does not count. */
+    void forget(MemberRecord member) {
+        heard.remove(member.id());
+        doubts.remove(member.id());
+        lost.remove(member.id());
     }
 
     /** A sign of life of a member, of the process that is known. */
     void heard(MemberRecord member) {
-        heard.put(member.id(), clock.getAsLong());
+        heard.put(member.id(), runtime.now());
         lost.remove(member.id());
         Map<IpAddress, Long> asked = askers.remove(member.id());
         if (asked != null) {
@@ -92,32 +88,32 @@ final class Heartbeats implements AutoCloseable {
 
     /** Somebody doubts that a member is alive: asks it now, and watches it for a while. */
     void doubt(MemberRecord member) {
-        doubtedSince.putIfAbsent(member.id(), clock.getAsLong());
+        doubts.putIfAbsent(member.id(), new Doubt(member, runtime.now()));
         links.ping(member);
     }
 
     /** Another member wants to know whether {@code target} is alive. */
     void askFor(MemberRecord target, IpAddress asker) {
-        askers.computeIfAbsent(target.id(), id -> new ConcurrentHashMap<>()).put(asker, clock.getAsLong());
+        askers.computeIfAbsent(target.id(), id -> new ConcurrentHashMap<>()).put(asker, runtime.now());
         links.ping(target);
     }
 
     /** Whether its last sign of life is so recent that it outweighs what others say. */
     boolean heardLately(MemberRecord member) {
         Long at = heard.get(member.id());
-        return at != null && clock.getAsLong() - at < timing.timeout().toNanos() / 2;
+        return at != null && runtime.now() - at < timing.timeout().toNanos() / 2;
     }
 
     /** The connection to a member broke, or somebody says that it is gone: it is, if nobody listens at its address. */
     void suspect(MemberRecord member) {
-        lost.put(member.id(), clock.getAsLong());
+        lost.put(member.id(), runtime.now());
         doubt(member);
     }
 
     /** Nobody listens where a member was: with its connection lost just before, that is its end. */
     void nobodyAt(MemberRecord member) {
         Long since = lost.get(member.id());
-        if (since != null && clock.getAsLong() - since < timing.timeout().toNanos()) {
+        if (since != null && runtime.now() - since < timing.timeout().toNanos()) {
             lost.remove(member.id());
             links.failed(member, "its connection closed, and nothing listens at its address");
         }
@@ -133,24 +129,27 @@ final class Heartbeats implements AutoCloseable {
 
     /** Asks and judges each member once; one thread at a time. */
     void round() {
-        long now = clock.getAsLong();
+        long now = runtime.now();
         long late = now - lastBeat - timing.probe().toNanos();
         lastBeat = now;
         if (late > 0) {
             heard.replaceAll((id, at) -> Math.min(now, at + late));
-            doubtedSince.replaceAll((id, at) -> Math.min(now, at + late));
+            doubts.replaceAll((id, doubt) -> new Doubt(doubt.member(), Math.min(now, doubt.since() + late)));
         }
-        doubtedSince.values().removeIf(at -> now - at > timing.timeout().toNanos() * TIMEOUTS_OF_A_DOUBT);
+        long remembered = timing.timeout().toNanos() * TIMEOUTS_OF_A_DOUBT;
+        doubts.values().removeIf(doubt -> now - doubt.since() > remembered);
+        heard.values().removeIf(at -> now - at > remembered);
         askers.values()
                 .removeIf(asked -> asked.values().stream()
                         .allMatch(at -> now - at > timing.timeout().toNanos()));
         List<MemberRecord> always = watched;
         for (MemberRecord member : always) {
-            check(member, now - heard.getOrDefault(member.id(), now));
+            check(member, now - heard.computeIfAbsent(member.id(), id -> now));
         }
-        for (MemberRecord member : others) {
-            Long since = doubtedSince.get(member.id());
-            if (since != null && always.stream().noneMatch(member::sameProcess)) {
+        for (Doubt doubt : doubts.values()) {
+            MemberRecord member = doubt.member();
+            long since = doubt.since();
+            if (always.stream().noneMatch(member::sameProcess)) {
                 // Nobody asked it before the doubt, so its silence until then means nothing.
                 check(member, Math.min(now - since, now - heard.getOrDefault(member.id(), since)));
             }
@@ -165,10 +164,10 @@ final class Heartbeats implements AutoCloseable {
         }
         links.ping(member);
         if (silence > timing.timeout().toNanos() / 2) {
-            List<MemberRecord> helpers = new ArrayList<>(others);
-            helpers.removeIf(member::sameProcess);
-            Collections.shuffle(helpers);
-            helpers.stream().limit(HELPERS).forEach(helper -> links.ask(helper, member));
+            helpers.stream()
+                    .filter(helper -> !helper.sameProcess(member))
+                    .limit(HELPERS)
+                    .forEach(helper -> links.ask(helper, member));
         }
     }
 

@@ -8,17 +8,25 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jgroups.stack.IpAddress;
 
 /** Admits nodes that greet this one, or refuses them. For gossip's thread only. */
 final class JoinRequests {
     private static final Logger LOG = System.getLogger(Gossip.class.getName());
 
+    /**
+     * A welcome holds all members, so this bounds what a rush of greetings costs. A node that gets none is admitted all
+     * the same. It gets the members from the first neighbour that contacts it, or with its next greeting.
+     */
+    static final int MAX_WELCOMES_PER_SECOND = 16;
+
     private final GossipContext context;
     private final NewsMerger merger;
     private final Neighbours neighbours;
     private final Heartbeats heartbeats;
     private final RateLimitedLog log = new RateLimitedLog(System::nanoTime);
+    private int recentWelcomes;
 
     JoinRequests(GossipContext context, NewsMerger merger, Neighbours neighbours, Heartbeats heartbeats) {
         this.context = context;
@@ -36,8 +44,10 @@ final class JoinRequests {
             return;
         }
         merger.merge(packet.sender(), "it joined");
-        neighbours.met(packet.sender());
-        if (!context.participation().ended()) {
+        if (!context.participation().ended() && recentWelcomes < MAX_WELCOMES_PER_SECOND) {
+            recentWelcomes++;
+            context.thread().schedule(() -> recentWelcomes--, TimeUnit.SECONDS.toNanos(1));
+            neighbours.met(packet.sender());
             context.messages()
                     .send(from, Kind.WELCOME, List.copyOf(context.table().all()));
         }

@@ -2,7 +2,6 @@ package io.dkron.agent.gossip;
 
 import io.dkron.agent.cloud.Discovery;
 import io.dkron.agent.log.VisibleText;
-import io.dkron.agent.process.DaemonThreads;
 import io.dkron.agent.process.RepeatedTask;
 import io.dkron.core.config.HostPort;
 import io.dkron.core.config.JoinQuery;
@@ -17,11 +16,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jgroups.stack.IpAddress;
@@ -46,8 +44,8 @@ final class Joining implements AutoCloseable {
     private final Discovery discovery;
     private final Map<IpAddress, String> failures = new ConcurrentHashMap<>();
     private final Set<IpAddress> own = ConcurrentHashMap.newKeySet();
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("dkron-gossip-join"));
+    private final ScheduledExecutorService thread;
+    private final Random random;
     private volatile boolean joined;
     private volatile boolean onlyItself;
     private int tries;
@@ -72,10 +70,12 @@ final class Joining implements AutoCloseable {
         void joinedChanged();
     }
 
-    Joining(GossipConfig config, IpAddress self, Door door) {
+    Joining(GossipConfig config, IpAddress self, Door door, GossipRuntime runtime) {
         this.config = config;
         this.self = self;
         this.door = door;
+        thread = runtime.threads().apply("dkron-gossip-join");
+        random = runtime.random();
         discovery = new Discovery(System.getenv(), config.tls());
         own.add(self);
         lastCandidates = config.join();
@@ -90,8 +90,7 @@ final class Joining implements AutoCloseable {
             thread.scheduleWithFixedDelay(
                     new RepeatedTask("joining", this::seekServer), often, often, TimeUnit.NANOSECONDS);
             for (long after = FIRST_PAUSE_MILLIS; after < pause; after *= 2) { // no tries of their own, by retry-max
-                long jittered =
-                        ThreadLocalRandom.current().nextLong(after * 3 / 4, after * 5 / 4); // not all nodes at once
+                long jittered = random.nextLong(after * 3 / 4, after * 5 / 4); // not all nodes at once
                 thread.schedule(new RepeatedTask("joining", this::between), jittered, TimeUnit.MILLISECONDS);
             }
         }
@@ -108,7 +107,7 @@ final class Joining implements AutoCloseable {
         if (door.withoutServer()) {
             List<IpAddress> addresses = new ArrayList<>(lookUp(lastCandidates, new LinkedHashMap<>()));
             addresses.removeIf(address -> own.contains(address) || door.isPresent(address));
-            Collections.shuffle(addresses);
+            Collections.shuffle(addresses, random);
             addresses.stream().limit(MAX_EXTRA_GREETINGS).forEach(door::knock);
         }
     }

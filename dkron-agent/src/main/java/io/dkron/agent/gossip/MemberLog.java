@@ -25,10 +25,13 @@ final class MemberLog {
         if (before.isEmpty() && after.forgotten()) {
             return;
         }
+        Level level = after.status() == MemberStatus.FAILED && !after.forgotten() ? Level.WARNING : Level.INFO;
+        if (!LOG.isLoggable(level)) {
+            return;
+        }
         long lasted = before.map(e -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - e.since()))
                 .orElse(0L);
         var member = after.peer().member();
-        Level level = after.status() == MemberStatus.FAILED && !after.forgotten() ? Level.WARNING : Level.INFO;
         LOG.log(
                 level,
                 VisibleText.of("member state=" + is + " name=" + member.name() + " id=" + member.id() + " address="

@@ -8,11 +8,11 @@ import org.jgroups.stack.IpAddress;
 /** Sends messages about members, each with this node's own record. For gossip's thread only. */
 final class MemberMessages {
     private final MemberTable table;
-    private final MessageSender sender;
+    private final GossipNetwork network;
 
-    MemberMessages(MemberTable table, MessageSender sender) {
+    MemberMessages(MemberTable table, GossipNetwork network) {
         this.table = table;
-        this.sender = sender;
+        this.network = network;
     }
 
     void send(MemberRecord to, Kind kind, List<MemberRecord> records) {
@@ -29,7 +29,7 @@ final class MemberMessages {
     }
 
     private void send(IpAddress to, Kind kind, List<MemberRecord> records, long number, String text) {
-        sender.send(to, new Packet(kind, table.self(), table.cluster(), records, number, text));
+        network.send(to, new Packet(kind, table.self(), table.cluster(), records, number, text));
     }
 
     /** Sends what this node knows better than a list of another member; nothing where it knows no better. */

@@ -10,8 +10,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * All members as this node knows them, and the rules by which news of them count. No I/O and no clock; one thread.
@@ -25,6 +27,11 @@ final class MemberTable {
     private static final Duration FORGOTTEN_REMEMBERED = Duration.ofHours(24);
 
     private final Map<String, MemberRecord> records = new HashMap<>();
+    /** The other members that are not forgotten, by name. */
+    private final Map<String, MemberRecord> holders = new TreeMap<>();
+    /** The records that are not present, by id, so that periodic work need not look at the others. */
+    private final Map<String, MemberRecord> absent = new HashMap<>();
+
     private final Consumer<Change> changes;
     private MemberRecord self;
     private long digest;
@@ -71,10 +78,20 @@ final class MemberTable {
 
     /** Those that are not forgotten, this node included. */
     List<MemberRecord> shown() {
-        return records.values().stream().filter(e -> !e.forgotten()).toList();
+        return Stream.concat(holders.values().stream(), Stream.of(self)).toList();
     }
 
-    /** The present members besides this node, in the order of the ring. */
+    /** The other members that failed, left or are forgotten. */
+    Collection<MemberRecord> absent() {
+        return absent.values();
+    }
+
+    /** The size of {@link #others}. */
+    int countOthers() {
+        return records.size() - absent.size() - 1;
+    }
+
+    /** The present members besides this node. */
     List<MemberRecord> others() {
         return records.values().stream()
                 .filter(e -> e.present() && !e.id().equals(self.id()))
@@ -83,9 +100,7 @@ final class MemberTable {
 
     /** The node that has this name now, alive or not. */
     Optional<MemberRecord> holderOf(String name) {
-        return records.values().stream()
-                .filter(e -> !e.forgotten() && e.name().equals(name))
-                .max(Comparator.comparing(MemberRecord::present));
+        return name.equals(self.name()) ? Optional.of(self) : Optional.ofNullable(holders.get(name));
     }
 
     /** Records that another member lacks, or has only in an older form. @param theirs all that it has */
@@ -141,11 +156,26 @@ final class MemberTable {
         Optional<MemberRecord> before = Optional.ofNullable(records.put(record.id(), record));
         before.ifPresent(e -> digest -= mix(e));
         digest += mix(record);
-        clusterKnown = false;
+        Optional<String> cluster = record.peer().clusterId();
+        clusterKnown &= before.isEmpty() && (cluster.isEmpty() || cluster.equals(learnedCluster));
         if (record.id().equals(self.id())) {
             self = record;
+        } else {
+            index(before, record);
         }
         changes.accept(new Change(before, record, cause));
+    }
+
+    private void index(Optional<MemberRecord> before, MemberRecord record) {
+        before.ifPresent(old -> holders.remove(old.name(), old));
+        if (!record.forgotten()) {
+            holders.put(record.name(), record);
+        }
+        if (record.present()) {
+            absent.remove(record.id());
+        } else {
+            absent.put(record.id(), record);
+        }
     }
 
     /** Takes news from a member of this cluster. */
@@ -161,9 +191,7 @@ final class MemberTable {
             put(news, cause);
             return Verdict.FINE;
         }
-        Optional<MemberRecord> holder = records.values().stream()
-                .filter(e -> !e.forgotten() && e.name().equals(news.name()) && !e.id().equals(news.id()))
-                .findFirst();
+        Optional<MemberRecord> holder = holderOf(news.name()).filter(e -> !e.id().equals(news.id()));
         if (holder.isEmpty()) {
             put(news, cause);
             return Verdict.FINE;
@@ -228,13 +256,13 @@ final class MemberTable {
      */
     List<MemberRecord> reap(Duration reconnectTimeout, long now) {
         List<MemberRecord> over = new ArrayList<>();
-        for (MemberRecord record : List.copyOf(records.values())) {
+        for (MemberRecord record : List.copyOf(absent.values())) {
             Duration age = Duration.ofNanos(now - record.since());
             if (record.forgotten() && age.compareTo(FORGOTTEN_REMEMBERED) > 0) {
                 records.remove(record.id());
-                clusterKnown = false;
+                absent.remove(record.id());
                 digest -= mix(record);
-            } else if (!record.forgotten() && !record.present() && age.compareTo(limit(record, reconnectTimeout)) > 0) {
+            } else if (!record.forgotten() && age.compareTo(limit(record, reconnectTimeout)) > 0) {
                 over.add(record);
             }
         }

@@ -1,13 +1,9 @@
 package io.dkron.agent.gossip;
 
-import java.util.Collection;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /**
  * The members that this one talks to. The {@link Ring} changes with each member that joins, and every change costs
@@ -15,69 +11,65 @@ import java.util.stream.Collectors;
  * member and the one that let it in tell each other their news directly. For gossip's thread only.
  */
 final class Neighbours {
-    private static final int SMALL = 6;
     private static final long QUIET = TimeUnit.MILLISECONDS.toNanos(1_500);
     private static final long LONGEST = TimeUnit.SECONDS.toNanos(10);
+    /** The ring works without members that have gone, so it waits until a wave of failures is over. */
+    private static final long QUIET_AFTER_LOSS = TimeUnit.SECONDS.toNanos(30);
 
-    private final Set<String> ring = new HashSet<>();
-    private final Map<String, MemberRecord> contacts = new LinkedHashMap<>();
-    private Set<String> present = Set.of();
-    private long changedSince;
+    private final MemberTable table;
+    private final Set<String> contacts = new LinkedHashSet<>();
+    private Ring ring;
+    private boolean outdated;
+    private boolean grown;
+    private long grownSince;
     private long changedLast;
 
-    /** The members that are present now. A small cluster's ring changes with them at once. */
-    void present(List<MemberRecord> others, long now) {
-        Set<String> ids = others.stream().map(MemberRecord::id).collect(Collectors.toSet());
-        if (ids.equals(present)) {
-            return;
+    Neighbours(MemberTable table) {
+        this.table = table;
+        this.ring = new Ring(table);
+    }
+
+    /** A member came or went. */
+    void changed(MemberRecord member, long now) {
+        if (member.present() && !grown) {
+            grown = true;
+            grownSince = now;
         }
-        changedSince = ring.equals(present) ? now : changedSince;
         changedLast = now;
-        present = ids;
-        if (ids.size() <= SMALL) {
-            settle();
-        }
+        outdated = true;
     }
 
-    /**
-     * Uses the new ring if it is time.
-     *
-     * @return whether it did
-     */
-    boolean settled(long now) {
-        boolean due = now - changedLast > QUIET || now - changedSince > LONGEST;
-        if (ring.equals(present) || !due) {
-            return false;
+    /** Whether it is time for a new ring. */
+    boolean due(long now) {
+        if (grown) {
+            return now - changedLast > QUIET || now - grownSince > LONGEST;
         }
-        settle();
-        return true;
+        return outdated && now - changedLast > QUIET_AFTER_LOSS;
     }
 
-    private void settle() {
-        ring.clear();
-        ring.addAll(present);
-        contacts.clear();
+    /** The ring to use now. A node's first ring, and that of a small cluster, is formed without delay. */
+    Ring ring(long now) {
+        if (due(now) || (outdated && (ring.isEmpty() || table.countOthers() <= Ring.SMALL))) {
+            if (!ring.isEmpty()) {
+                contacts.clear(); // not with the first ring, whose members may not know this node yet
+            }
+            ring = new Ring(table);
+            outdated = false;
+            grown = false;
+        }
+        return ring;
     }
 
     /** A member let this one in, or the other way round. */
     void met(MemberRecord member) {
-        if (!ring.contains(member.id())) {
-            contacts.put(member.id(), member);
+        if (grown) {
+            contacts.add(member.id());
         }
     }
 
-    List<MemberRecord> watched(MemberRecord self, List<MemberRecord> others) {
-        return Ring.watched(self, inRing(others));
-    }
-
-    List<MemberRecord> told(MemberRecord self, List<MemberRecord> others) {
-        Map<String, MemberRecord> told = new LinkedHashMap<>();
-        Ring.told(self, inRing(others)).forEach(e -> told.put(e.id(), e));
-        others.stream().filter(e -> contacts.containsKey(e.id())).forEach(e -> told.putIfAbsent(e.id(), e));
-        return List.copyOf(told.values());
-    }
-
-    private List<MemberRecord> inRing(Collection<MemberRecord> others) {
-        return others.stream().filter(e -> ring.contains(e.id())).toList();
+    List<MemberRecord> told(long now) {
+        Set<MemberRecord> told = new LinkedHashSet<>(ring(now).told());
+        contacts.forEach(id -> table.byId(id).filter(MemberRecord::present).ifPresent(told::add));
+        return List.copyOf(told);
     }
 }

@@ -7,8 +7,10 @@ import io.dkron.core.cluster.MemberStatus;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Takes over what other members tell, and draws the consequences for this node. For gossip's thread only. */
 final class NewsMerger {
@@ -16,18 +18,24 @@ final class NewsMerger {
 
     private final GossipContext context;
     private final Heartbeats heartbeats;
+    private final NewsSender sender;
+    private final long timeout;
+    private final Set<MemberRecord> suspects = new HashSet<>();
     private final RateLimitedLog log = new RateLimitedLog(System::nanoTime);
 
-    NewsMerger(GossipContext context, Heartbeats heartbeats) {
+    NewsMerger(GossipContext context, Heartbeats heartbeats, NewsSender sender, GossipTiming timing) {
         this.context = context;
         this.heartbeats = heartbeats;
+        this.sender = sender;
+        this.timeout = timing.timeout().toNanos();
     }
 
     /** Takes over all records of a message. */
     void merge(Wire.Packet packet) {
         List<MemberRecord> all = new ArrayList<>(packet.records());
         all.sort((a, b) -> Boolean.compare(b.present(), a.present())); // who keeps a name before who lost it
-        all.forEach(record -> merge(record, "told by " + packet.sender().name()));
+        String cause = "told by " + packet.sender().name();
+        all.forEach(record -> merge(record, cause));
     }
 
     /** @param cause for the log, where this changes something */
@@ -38,13 +46,40 @@ final class NewsMerger {
             logForeign(news, cause);
             return;
         }
-        Optional<MemberRecord> alive = table.byId(news.id()).filter(known -> refutes(known, news));
-        if (alive.isPresent()) {
-            heartbeats.suspect(alive.get());
-            context.messages().send(alive.get(), Kind.NEWS, List.of(news)); // it corrects all that believed this
-            return;
+        Optional<MemberRecord> accused = table.byId(news.id()).filter(known -> accuses(news, known));
+        if (accused.isPresent() && context.now() - news.since() > timeout / 2) {
+            awaitCorrection(accused.get(), news, cause);
+        } else if (accused.isPresent() && heartbeats.heardLately(accused.get())) {
+            heartbeats.suspect(accused.get());
+            context.messages().send(accused.get(), Kind.NEWS, List.of(news)); // it corrects all that believed this
+        } else {
+            accept(news, cause);
         }
-        long now = System.nanoTime();
+    }
+
+    /**
+     * News of a failure spread within moments. Old news of one come from nodes that were cut off and took all others for
+     * failed, or this node has missed them. So they are passed on, for the member to correct them, and count only if it
+     * does not. This is the suspicion of SWIM.
+     */
+    private void awaitCorrection(MemberRecord accused, MemberRecord news, String cause) {
+        if (suspects.add(accused)) {
+            sender.add(news);
+            context.thread()
+                    .schedule(
+                            () -> {
+                                suspects.remove(accused);
+                                if (!heartbeats.heardLately(accused)) {
+                                    accept(news, cause);
+                                }
+                            },
+                            2 * timeout);
+        }
+    }
+
+    private void accept(MemberRecord news, String cause) {
+        MemberTable table = context.table();
+        long now = context.now();
         switch (table.merge(news, cause, now)) {
             case CORRECT -> correct(news, now);
             case REPLACED ->
@@ -71,17 +106,14 @@ final class NewsMerger {
         }
     }
 
-    /**
-     * Whether this node heard a member recently that is said to have failed. A node that was cut off believes that all
-     * others failed, and spreads that once it is connected again.
-     */
-    private boolean refutes(MemberRecord known, MemberRecord news) {
+    /** Whether the news say that another member failed which is present here. */
+    private boolean accuses(MemberRecord news, MemberRecord known) {
         return news.status() == MemberStatus.FAILED
                 && !news.forgotten()
                 && known.present()
                 && known.sameProcess(news)
                 && known.sequence() == news.sequence()
-                && heartbeats.heardLately(known);
+                && !known.id().equals(context.table().self().id());
     }
 
     private void correct(MemberRecord news, long now) {

@@ -16,39 +16,42 @@ final class NewsSender {
     private final Neighbours neighbours;
     private final Map<String, MemberRecord> news = new LinkedHashMap<>();
     private boolean scheduled;
-    private long lastSent = System.nanoTime() - TimeUnit.SECONDS.toNanos(1);
+    private long lastSent;
 
     NewsSender(GossipContext context, Neighbours neighbours) {
         this.context = context;
         this.neighbours = neighbours;
+        this.lastSent = context.now() - TimeUnit.SECONDS.toNanos(1);
     }
 
     void add(MemberRecord changed) {
         news.put(changed.id(), changed);
         if (!scheduled) {
             scheduled = true;
-            context.thread().schedule(this::flush, Math.max(0, lastSent + PAUSE - System.nanoTime()));
+            context.thread().schedule(this::flush, Math.max(0, lastSent + PAUSE - context.now()));
         }
+    }
+
+    /** Drops what waits, and announces only this node. */
+    void announceSelfOnly() {
+        news.clear();
+        add(context.table().self());
     }
 
     /** Sends now what waits. */
     void flush() {
         scheduled = false;
-        lastSent = System.nanoTime();
+        lastSent = context.now();
         if (news.isEmpty()) {
             return;
         }
         List<MemberRecord> records = List.copyOf(news.values());
         news.clear();
-        MemberTable table = context.table();
-        neighbours.present(table.others(), lastSent);
-        neighbours
-                .told(table.self(), table.others())
-                .forEach(member -> context.messages().send(member, Kind.NEWS, records));
+        neighbours.told(lastSent).forEach(member -> context.messages().send(member, Kind.NEWS, records));
     }
 
     /** Whether nothing was sent for so long. */
     boolean quietFor(long nanos) {
-        return System.nanoTime() - lastSent >= nanos;
+        return context.now() - lastSent >= nanos;
     }
 }

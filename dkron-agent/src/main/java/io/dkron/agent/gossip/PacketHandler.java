@@ -13,6 +13,7 @@ final class PacketHandler {
     private final NewsMerger merger;
     private final Neighbours neighbours;
     private final Heartbeats heartbeats;
+    private final NewsSender news;
 
     PacketHandler(
             GossipContext context,
@@ -20,13 +21,15 @@ final class PacketHandler {
             Greetings greetings,
             NewsMerger merger,
             Neighbours neighbours,
-            Heartbeats heartbeats) {
+            Heartbeats heartbeats,
+            NewsSender news) {
         this.context = context;
         this.requests = requests;
         this.greetings = greetings;
         this.merger = merger;
         this.neighbours = neighbours;
         this.heartbeats = heartbeats;
+        this.news = news;
     }
 
     void handle(IpAddress from, Packet packet) {
@@ -54,7 +57,11 @@ final class PacketHandler {
     }
 
     private void welcome(IpAddress from, Packet packet) {
+        boolean first = context.table().all().size() == 1;
         merger.merge(packet);
+        if (first) {
+            news.announceSelfOnly(); // the members know each other already
+        }
         neighbours.met(packet.sender());
         if (!context.participation().ended()) {
             context.messages().sendNewerThan(packet.records(), from);

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jgroups.stack.IpAddress;
 
 /**
@@ -17,7 +16,7 @@ import org.jgroups.stack.IpAddress;
 final class PacketReader {
     private static final Logger LOG = System.getLogger(Gossip.class.getName());
 
-    private final Supplier<MemberDirectory> directory;
+    private final MemberDirectory directory;
     private final GossipThread thread;
     private final Heartbeats heartbeats;
     private final HeartbeatMessages answers;
@@ -26,7 +25,7 @@ final class PacketReader {
     private final RateLimitedLog log = new RateLimitedLog(System::nanoTime);
 
     PacketReader(
-            Supplier<MemberDirectory> directory,
+            MemberDirectory directory,
             GossipThread thread,
             Heartbeats heartbeats,
             HeartbeatMessages answers,
@@ -41,18 +40,19 @@ final class PacketReader {
     }
 
     void received(IpAddress from, byte[] bytes, int offset, int length) {
-        Packet packet;
         try {
-            packet = Wire.read(bytes, offset, length, System.nanoTime());
+            received(from, Wire.read(bytes, offset, length, System.nanoTime()));
         } catch (IOException e) {
             if (log.allows(from.toString())) {
                 LOG.log(
                         Level.WARNING,
                         VisibleText.of("gossip message dropped from=" + from + " reason=\"" + e.getMessage() + "\""));
             }
-            return;
         }
-        Optional<MemberRecord> sender = directory.get().sameProcess(packet.sender());
+    }
+
+    void received(IpAddress from, Packet packet) {
+        Optional<MemberRecord> sender = directory.sameProcess(packet.sender());
         sender.ifPresent(heartbeats::heard);
         switch (packet.kind()) {
             case PING -> {
@@ -68,11 +68,10 @@ final class PacketReader {
 
     /** @param fromMember whether the sender is a present member */
     private void answered(Packet pong, boolean fromMember) {
-        MemberDirectory known = directory.get();
         if (!pong.records().isEmpty()) { // somebody else heard that member
-            known.sameProcess(pong.records().get(0)).ifPresent(heartbeats::heard);
+            directory.sameProcess(pong.records().get(0)).ifPresent(heartbeats::heard);
         }
-        if (fromMember && pong.number() == known.heartbeat().number()) {
+        if (fromMember && pong.number() == directory.heartbeat().number()) {
             digests.same(pong.sender().id());
         } else if (fromMember) {
             thread.run(() -> digests.compare(pong));

@@ -43,16 +43,14 @@ final class Publication {
     }
 
     /** @param joined whether this node met others, or has nobody to join */
-    void publish(boolean joined) {
+    void publish(boolean joined, long now) {
         MemberRecord self = table.self();
         List<Peer> all = new ArrayList<>();
-        table.shown()
-                .forEach(member -> all.add(
-                        host.believes(member.peer())
-                                ? member.peer()
-                                : member.peer().asAgent()));
+        List<MemberRecord> shown = table.shown();
+        shown.forEach(member -> all.add(
+                host.believes(member.peer()) ? member.peer() : member.peer().asAgent()));
         memory.missed(self.peer(), table.cluster()).forEach(member -> all.add(MemberMemory.shown(member)));
-        memory.keep(self, table.cluster(), table.shown(), System.nanoTime());
+        memory.keep(self, table.cluster(), shown, now);
         readers.accept(
                 new Picture(self.peer(), Gossip.byName(all), table.lead(host::believes), table.cluster(), joined));
         List.copyOf(forgotten).forEach(peer -> listeners.tell(() -> host.reaped(peer)));

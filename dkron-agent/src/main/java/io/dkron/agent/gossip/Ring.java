@@ -1,31 +1,55 @@
 package io.dkron.agent.gossip;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Decides who watches whom, and who passes news to whom. The members form a ring by a hash of their ids; each watches
  * its next two, servers watch all servers, and news go to the next two and those 8, 32, 128… places on. A member talks
  * to about ten others, however many there are, and news reach all of them in a few steps.
+ *
+ * <p>A member that has gone since the ring was formed keeps its place. If the others moved up, each failure would change
+ * every member's distant neighbours, at the cost of new connections.
  */
 final class Ring {
-    private static final int WATCHED = 2;
+    /** With up to so many others, a member talks to all of them. */
+    static final int SMALL = 6;
+
     private static final int NEXT = 2;
     private static final int STEP = 8;
-    private static final int SMALL = 6;
     private static final int SERVERS_WATCHED = 8;
 
-    private Ring() {}
+    private final MemberTable table;
+    private final List<String> ids;
+
+    /** The ring of the members that are present now, beginning after this one. */
+    Ring(MemberTable table) {
+        this.table = table;
+        this.ids = table.others().stream()
+                .map(member -> new Placed(distance(member), member.id()))
+                .sorted(Comparator.comparing(Placed::distance, Long::compareUnsigned)
+                        .thenComparing(Placed::id))
+                .map(Placed::id)
+                .toList();
+    }
+
+    private record Placed(long distance, String id) {}
+
+    boolean isEmpty() {
+        return ids.isEmpty();
+    }
 
     /** The members to which this one sends heartbeats. */
-    static List<MemberRecord> watched(MemberRecord self, List<MemberRecord> others) {
-        List<MemberRecord> ring = after(self, others);
-        Set<MemberRecord> watched = new LinkedHashSet<>(ring.subList(0, Math.min(WATCHED, ring.size())));
-        if (self.peer().member().server()) {
-            ring.stream()
+    List<MemberRecord> watched() {
+        Set<MemberRecord> watched = new LinkedHashSet<>(next(NEXT));
+        if (table.self().peer().member().server()) {
+            present()
                     .filter(e -> e.peer().member().server())
                     .limit(SERVERS_WATCHED)
                     .forEach(watched::add);
@@ -34,29 +58,40 @@ final class Ring {
     }
 
     /** The members to which this one passes news on. */
-    static List<MemberRecord> told(MemberRecord self, List<MemberRecord> others) {
-        List<MemberRecord> ring = after(self, others);
-        if (ring.size() <= SMALL) {
-            return ring;
+    List<MemberRecord> told() {
+        if (ids.size() <= SMALL) {
+            return next(SMALL);
         }
-        List<MemberRecord> told = new ArrayList<>(ring.subList(0, NEXT));
-        for (int step = STEP; step <= ring.size(); step *= 4) {
-            told.add(ring.get(step - 1));
+        List<MemberRecord> told = new ArrayList<>(next(NEXT));
+        for (int step = STEP; step <= ids.size(); step *= 4) {
+            table.byId(ids.get(step - 1)).filter(MemberRecord::present).ifPresent(told::add);
         }
         return told;
     }
 
-    private record Placed(long place, MemberRecord record) {}
+    /** The nearest present members. */
+    List<MemberRecord> next(int count) {
+        return present().limit(count).toList();
+    }
 
-    /** The others in the order of the ring, beginning after this member. */
-    private static List<MemberRecord> after(MemberRecord self, List<MemberRecord> others) {
-        long own = place(self);
-        return others.stream()
-                .map(record -> new Placed(place(record) - own, record))
-                .sorted(Comparator.comparing(Placed::place, Long::compareUnsigned)
-                        .thenComparing(placed -> placed.record().id()))
-                .map(Placed::record)
+    /** Those of these absent members that this one would watch if they came back; in a small ring, all. */
+    List<MemberRecord> adjacent(Collection<MemberRecord> absent) {
+        List<MemberRecord> next = next(NEXT);
+        if (ids.size() <= SMALL || next.size() < NEXT) {
+            return List.copyOf(absent);
+        }
+        long limit = distance(next.get(NEXT - 1));
+        return absent.stream()
+                .filter(member -> Long.compareUnsigned(distance(member), limit) < 0)
                 .toList();
+    }
+
+    private Stream<MemberRecord> present() {
+        return ids.stream().map(table::byId).flatMap(Optional::stream).filter(MemberRecord::present);
+    }
+
+    private long distance(MemberRecord member) {
+        return place(member) - place(table.self());
     }
 
     private static long place(MemberRecord record) {

@@ -2,9 +2,11 @@ package io.dkron.agent.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.jgroups.stack.IpAddress;
 import org.junit.jupiter.api.AfterEach;
@@ -16,7 +18,14 @@ class HeartbeatsTest implements Heartbeats.Links {
             new MemberRecord(new FakePeers("n2", false).self(), 1, 1, 1, Optional.empty(), false, 0);
     private final List<String> verdicts = new ArrayList<>();
     private long now;
-    private final Heartbeats heartbeats = new Heartbeats(GossipTiming.of("lan", 1), this, () -> now);
+    private final Heartbeats heartbeats = new Heartbeats(
+            GossipTiming.of("lan", 1),
+            this,
+            new GossipRuntime(
+                    () -> now,
+                    InstantSource.system(),
+                    new Random(1),
+                    GossipRuntime.system().threads()));
 
     @AfterEach
     void close() {
