@@ -55,7 +55,7 @@ final class MessageSender implements GossipNetwork {
     void transmit(IpAddress to, byte[] bytes) {
         try {
             channel.send(new BytesMessage(to, bytes).setSrc(transport.address()));
-        } catch (Exception e) {
+        } catch (Exception | Error e) { // a new connection needs a thread, and the queue must go on without it
             if (!channel.isClosed() && log.allows("send " + to)) {
                 LOG.log(Level.WARNING, "gossip could not send to=" + to + " reason=\"" + e + "\"");
             }
