@@ -136,3 +136,48 @@ tests:
         exp_alerts:
           - exp_labels: {"severity": "critical"}
             exp_annotations: {summary: "Work has no node or worker, or a run does not stop; dkron alerts says what helps."}
+  - interval: 1m
+    input_series: [{series: 'dkron_warnings{job="dkron",kind="backup"}', values: 0x20 1x20}]
+    alert_rule_test:
+      - {alertname: DkronBackupFailing, eval_time: 19m}
+      - alertname: DkronBackupFailing
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"job": "dkron", "severity": "critical"}
+            exp_annotations: {summary: "A server's automatic backup has failed or is overdue; dkron status says why."}
+  - interval: 1m
+    input_series: [{series: 'dkron_warnings{job="dkron",kind="disk"}', values: 0x20 1x20}]
+    alert_rule_test:
+      - {alertname: DkronDiskLow, eval_time: 19m}
+      - alertname: DkronDiskLow
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"job": "dkron", "severity": "warning"}
+            exp_annotations: {summary: "A node's disk is nearly full; dkron status names it."}
+  - interval: 1m
+    input_series: [{series: 'dkron_warnings{job="dkron",kind="certificate"}', values: 0x20 1x20}]
+    alert_rule_test:
+      - {alertname: DkronCertificateExpiring, eval_time: 19m}
+      - alertname: DkronCertificateExpiring
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"job": "dkron", "severity": "warning"}
+            exp_annotations: {summary: "A certificate is about to expire; dkron status names it."}
+  - interval: 1m
+    input_series: [{series: 'dkron_warnings{job="dkron",kind="token"}', values: 0x20 1x20}]
+    alert_rule_test:
+      - {alertname: DkronTokenExpiring, eval_time: 19m}
+      - alertname: DkronTokenExpiring
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"job": "dkron", "severity": "warning"}
+            exp_annotations: {summary: "A token in use is about to expire; dkron status names it to an admin."}
+  - interval: 1m
+    input_series: [{series: 'dkron_warnings{job="dkron",kind="calendar"}', values: 0x20 1x20}]
+    alert_rule_test:
+      - {alertname: DkronCalendarEnding, eval_time: 19m}
+      - alertname: DkronCalendarEnding
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"job": "dkron", "severity": "warning"}
+            exp_annotations: {summary: "A calendar leaves a job without further runs; dkron status names the job."}

@@ -68,3 +68,28 @@ groups:
         expr: increase(dkron_notifications_total{outcome=~"failed|dropped"}[15m]) > 0
         labels: {severity: warning}
         annotations: {summary: "Notifications were given up."}
+      - alert: DkronBackupFailing
+        expr: max by (job) (dkron_warnings{kind="backup"}) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations: {summary: "A server's automatic backup has failed or is overdue; dkron status says why."}
+      - alert: DkronDiskLow
+        expr: max by (job) (dkron_warnings{kind="disk"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "A node's disk is nearly full; dkron status names it."}
+      - alert: DkronCertificateExpiring
+        expr: max by (job) (dkron_warnings{kind="certificate"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "A certificate is about to expire; dkron status names it."}
+      - alert: DkronTokenExpiring
+        expr: max by (job) (dkron_warnings{kind="token"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "A token in use is about to expire; dkron status names it to an admin."}
+      - alert: DkronCalendarEnding
+        expr: max by (job) (dkron_warnings{kind="calendar"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "A calendar leaves a job without further runs; dkron status names the job."}

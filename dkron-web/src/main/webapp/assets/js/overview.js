@@ -11,6 +11,7 @@ import { icon } from './icons.js';
 import { Attention } from './overview-attention.js';
 import { readFailedBackfills } from './overview-backfills.js';
 import { RunChart } from './overview-chart.js';
+import { WarningPanel } from './overview-warnings.js';
 import { Page } from './page.js';
 import { panel } from './panels.js';
 import { putExecution, unfinished } from './patch.js';
@@ -34,6 +35,7 @@ const IDLE_REFRESH = 10_000; // a run is queued or begins to hang, and an hour e
 class Overview extends Page {
     #delays = new Map();
     #delaysRead = false;
+    #warnings = new WarningPanel();
     #attention = new Attention();
     #chart = new RunChart();
 
@@ -128,11 +130,12 @@ class Overview extends Page {
         this.empty = el('div', { class: 'panel empty' }, el('h2', {}, say('jobs.empty')), el('p', { class: 'muted' }, say('jobs.empty.what')),
             el('a', { class: 'button primary', href: newPage(), hidden: !may('edit') }, icon('add'), el('span', {}, say('jobs.new'))),
             el('div', { class: 'curl' }, el('code', { tabindex: '0' }, firstJob())));
-        this.body.append(this.empty, this.#attention.node, this.#chart.node, this.tiles);
+        this.body.append(this.#warnings.node, this.empty, this.#attention.node, this.#chart.node, this.tiles);
     }
 
     #draw() {
         this.#cluster();
+        this.#warnings.show(this.data.overview.warnings);
         this.#attention.show(this.data.overview, this.data.alerts, this.data.backfills);
         this.#attention.node.hidden = this.#chart.node.hidden = this.data.overview.jobs.total === 0;
         const { jobs, situations = jobs, queued = 0 } = this.data.overview;

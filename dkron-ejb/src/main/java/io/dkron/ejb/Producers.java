@@ -34,6 +34,7 @@ import io.dkron.server.service.route.LaggingAnswers;
 import io.dkron.server.service.task.TaskService;
 import io.dkron.server.service.worker.WorkerService;
 import io.dkron.server.situation.SituationService;
+import io.dkron.server.warning.WarningService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
@@ -76,6 +77,11 @@ public class Producers {
     @Produces
     BackfillService backfills() {
         return node.server().backfills();
+    }
+
+    @Produces
+    WarningService warnings() {
+        return node.server().warnings();
     }
 
     @Produces

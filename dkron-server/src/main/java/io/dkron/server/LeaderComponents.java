@@ -40,6 +40,7 @@ import io.dkron.server.leader.WholeOutputs;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.notify.ChannelTester;
 import io.dkron.server.notify.Notifier;
+import io.dkron.server.notify.ServerAlerter;
 import io.dkron.server.secret.SecretDirectory;
 import io.dkron.server.service.model.CatalogJob;
 import io.dkron.server.service.model.ReadModel;
@@ -140,6 +141,10 @@ final class LeaderComponents {
 
     ChannelTester channelTester() {
         return notifier.tester();
+    }
+
+    ServerAlerter alerter() {
+        return notifier.alerter();
     }
 
     private void read(Effect.ReadRecords read, Store store) {

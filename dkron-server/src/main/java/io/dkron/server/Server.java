@@ -78,6 +78,7 @@ import io.dkron.server.service.worker.WorkerService;
 import io.dkron.server.situation.JobFactsReader;
 import io.dkron.server.situation.SituationService;
 import io.dkron.server.store.StoreGuard;
+import io.dkron.server.warning.WarningService;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import java.lang.System.Logger;
@@ -133,6 +134,7 @@ public final class Server {
     private final ReportingService reports;
     private final Restores restores;
     private final BackupComponents backups;
+    private final UpkeepComponents upkeep;
     private final StoreService store;
     private final AccessService access;
     private final LoginAudit logins;
@@ -254,6 +256,8 @@ public final class Server {
                 new BackupComponents.Context(
                         guard, copy, leading, barrier, store.history(), features, clocks.engine()));
         access = copy.access(parts, route);
+        upkeep = new UpkeepComponents(parts, copy, access, backups.backups());
+        upkeep.register(metrics);
         logins = new LoginAudit(store.history()::note, access.authentication()::isUser);
         executions = new ExecutionService(new ExecutionService.Parts(
                 copy.model(),
@@ -366,10 +370,11 @@ public final class Server {
                 .election()
                 .beat()
                 .ifPresent(age -> every("beats", BEAT_LOOK, () -> leading.beat(age), () -> {}));
+        upkeep.start(life, leading.alerter(), this::notificationsHeld);
         // Stops first: runs have to end while the other nodes can still store their results.
         life.start("runs", () -> {}, this::stopAgent);
         life.running();
-        parts.agent().telemetry().start(() -> metrics.collect(job -> true));
+        parts.agent().telemetry().start(() -> warnings().addMetrics(metrics.collect(job -> true), Caller.SYSTEM));
     }
 
     /** A single server that leads has no other leader to notice, so it checks often only while output is watched. */
@@ -457,6 +462,10 @@ public final class Server {
         return backups.backups();
     }
 
+    public WarningService warnings() {
+        return upkeep.warnings();
+    }
+
     public RestoreService backupRestores() {
         return backups.restores();
     }
@@ -529,8 +538,12 @@ public final class Server {
                 && readiness.storeUp() == 1
                 && readiness.held() == 0
                 // A rehearsal with the settings of production must not hide an outage there.
-                && !Suspension.holdsNotifications(
-                        records.all(StoredKinds.SUSPENSIONS).values());
+                && !notificationsHeld();
+    }
+
+    private boolean notificationsHeld() {
+        return Suspension.holdsNotifications(
+                records.all(StoredKinds.SUSPENSIONS).values());
     }
 
     private void watchStalls() {

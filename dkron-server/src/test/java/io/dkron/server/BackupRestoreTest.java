@@ -48,6 +48,8 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +57,7 @@ import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -103,6 +106,28 @@ class BackupRestoreTest {
         target.save(manual("later"), new JobService.SaveMode(true, false));
         await().atMost(TIMEOUT).until(() -> !target.agent.accepted.isEmpty());
         assertThat(target.agent.accepted).allMatch(order -> order.job().value().equals("later"));
+    }
+
+    @Test
+    void aNewServerRestoresAnAutomaticBackupAndLeavesItInPlace() throws IOException {
+        Path folder = directory.resolve("backups");
+        Map<String, String> backups = Map.of(
+                "dkron.backup-dir", folder.toString(), "dkron.backup-schedule", "@every 1s", "dkron.backup-keep", "1");
+        Node source = new Node("old", backups);
+        source.save(manual("a"), JobService.SaveMode.STORE);
+        long saved = Instant.now().getEpochSecond();
+        await().atMost(TIMEOUT).until(() -> source.lastBackupSecond() > saved);
+        source.server.stop();
+        Path newest;
+        try (Stream<Path> files = Files.list(folder)) {
+            newest = files.max(Comparator.naturalOrder()).orElseThrow();
+        }
+
+        Node target = new Node("new", backups);
+        await().atMost(TIMEOUT).until(() -> target.lastBackupSecond() > 0);
+        target.restore(Files.readAllBytes(newest), PLAIN);
+
+        await().atMost(TIMEOUT).until(() -> target.server.jobs().exists("a"));
     }
 
     @Test
@@ -271,9 +296,14 @@ class BackupRestoreTest {
         private final Server server;
 
         Node(String keyspace) throws IOException {
+            this(keyspace, Map.of());
+        }
+
+        Node(String keyspace, Map<String, String> more) throws IOException {
             data = Files.createDirectory(directory.resolve(keyspace));
-            Map<String, String> given =
-                    Map.of("dkron.node-name", "node1", "dkron.data-dir", data.toString(), "dkron.keyspace", keyspace);
+            Map<String, String> given = new HashMap<>(
+                    Map.of("dkron.node-name", "node1", "dkron.data-dir", data.toString(), "dkron.keyspace", keyspace));
+            given.putAll(more);
             server = new Server(new ServerParts(
                     Settings.from(name -> Optional.ofNullable(given.get(name))).orThrow(),
                     new NodeData.Identity("id", 1),
@@ -303,6 +333,13 @@ class BackupRestoreTest {
 
         JobState state(String job) {
             return server.jobs().find(new JobName(job)).orElseThrow().job().state();
+        }
+
+        long lastBackupSecond() {
+            return server.metrics().collect(job -> true).all().stream()
+                    .filter(metric -> metric.name().equals("dkron_backup_last_success_timestamp_seconds"))
+                    .mapToLong(metric -> metric.samples().get(0).value().longValue())
+                    .sum();
         }
 
         SecretService secrets() {

@@ -7,6 +7,7 @@ import io.dkron.agent.gossip.Peer;
 import io.dkron.agent.gossip.SelfMember;
 import io.dkron.agent.log.VisibleText;
 import io.dkron.agent.process.DaemonThreads;
+import io.dkron.agent.process.RepeatedTask;
 import io.dkron.agent.report.LeaderReports;
 import io.dkron.agent.report.ReportChannel;
 import io.dkron.agent.rpc.ReportClient;
@@ -36,7 +37,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 
 /**
@@ -111,6 +114,7 @@ public final class PlainAgent implements AgentView, AutoCloseable {
             life.add("node", node::stop);
             join();
             follow();
+            watchWarnings();
             telemetry.start(this::metrics);
             if (settings.isGiven(Setting.HTTP_ADDR) || settings.isGiven(Setting.HTTP_PORT)) {
                 AgentWeb listening = AgentWeb.start(settings, name(), this);
@@ -158,6 +162,13 @@ public final class PlainAgent implements AgentView, AutoCloseable {
         life.add("clock comparison", clocks);
         clocks.start();
         life.add("reports to the leader", toLeader.onLead(node.reporter()::restart));
+    }
+
+    private void watchWarnings() {
+        Runnable check = new NodeWarnings(settings, gossip.orElseThrow(), InstantSource.system());
+        Future<?> checks = workers.scheduleWithFixedDelay(
+                new RepeatedTask("warnings", check), 0, NodeWarnings.INTERVAL.toSeconds(), TimeUnit.SECONDS);
+        life.add("warnings", () -> checks.cancel(false));
     }
 
     private CompletionStage<Optional<String>> report(List<RunReport> results) {

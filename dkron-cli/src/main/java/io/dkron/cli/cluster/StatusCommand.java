@@ -61,8 +61,9 @@ public final class StatusCommand extends ApiCommand {
         for (Map<String, Object> alert : Fields.objects(Fields.list(overview, "stalled"))) {
             rows.add(row("Stalled", Fields.text(alert, "job") + " " + Fields.text(alert, "text")));
         }
-        lines(Fields.object(overview, "undone"), StatusCommand::undone).forEach(line -> rows.add(row("Undone", line)));
-        lines(Fields.object(overview, "failed_tasks"), StatusCommand::failedTasks)
+        lines(Fields.object(overview, "undone"), "jobs", StatusCommand::undone)
+                .forEach(line -> rows.add(row("Undone", line)));
+        lines(Fields.object(overview, "failed_tasks"), "jobs", StatusCommand::failedTasks)
                 .forEach(line -> rows.add(row("Failed tasks", line)));
         List<String> cordoned =
                 nodes.stream().filter(NodeRow::cordoned).map(NodeRow::name).toList();
@@ -83,6 +84,8 @@ public final class StatusCommand extends ApiCommand {
             rows.add(row(
                     "Features", "none comes into first use; hold-features is set on " + String.join(", ", holding)));
         }
+        lines(Fields.object(overview, "warnings"), "items", StatusCommand::warning)
+                .forEach(line -> rows.add(row("Warning", line)));
         rows.add(row("As seen by", Fields.text(cluster, "node")));
         TextTable.print(rows, out());
         return leader.isEmpty() || !storeUp ? FAILED : OK;
@@ -109,10 +112,11 @@ public final class StatusCommand extends ApiCommand {
         return lines;
     }
 
-    /** A line for each entry of a list of undone work, and for what the list lacks. An older server sends no list. */
-    private static List<String> lines(Map<String, Object> list, Function<Map<String, Object>, String> format) {
+    /** A line for each entry of a list, and for what the list lacks. An older server sends no list. */
+    private static List<String> lines(
+            Map<String, Object> list, String entries, Function<Map<String, Object>, String> format) {
         List<String> lines = new ArrayList<>();
-        Fields.objects(Fields.list(list, "jobs")).forEach(entry -> lines.add(format.apply(entry)));
+        Fields.objects(Fields.list(list, entries)).forEach(entry -> lines.add(format.apply(entry)));
         int more = lines.isEmpty() ? 0 : Integer.parseInt(Fields.number(list, "total")) - lines.size();
         if (more > 0) {
             lines.add(more + " more");
@@ -138,6 +142,10 @@ public final class StatusCommand extends ApiCommand {
                         Fields.strings(entry, "states").contains("unknown")
                                 ? " (check the unknown days, and add --include unknown to run them)"
                                 : "");
+    }
+
+    private static String warning(Map<String, Object> entry) {
+        return Fields.text(entry, "subject") + ": " + Fields.text(entry, "text");
     }
 
     private static String failedTasks(Map<String, Object> entry) {

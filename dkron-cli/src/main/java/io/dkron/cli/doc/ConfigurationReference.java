@@ -51,27 +51,18 @@ public final class ConfigurationReference {
             """;
 
     /** By the first setting of each. */
-    private static final NavigableMap<Setting, String> TOPICS = new TreeMap<>(Map.of(
-            Setting.CONFIG,
-            "Node",
-            Setting.HTTP_ADDR,
-            "API and dashboard",
-            Setting.STOP_JOBS,
-            "Runs",
-            Setting.AUDIT_FILE,
-            "Audit",
-            Setting.BACKEND,
-            "Store",
-            Setting.BIND_ADDR,
-            "Cluster",
-            Setting.MAIL_HOST,
-            "Notifications",
-            Setting.STATSD_ADDR,
-            "Metrics and traces",
-            Setting.HTTP_USER,
-            "Logins and certificates",
-            Setting.INTERFACE,
-            "Names of other versions"));
+    private static final NavigableMap<Setting, String> TOPICS = new TreeMap<>(Map.ofEntries(
+            Map.entry(Setting.CONFIG, "Node"),
+            Map.entry(Setting.HTTP_ADDR, "API and dashboard"),
+            Map.entry(Setting.STOP_JOBS, "Runs"),
+            Map.entry(Setting.AUDIT_FILE, "Audit"),
+            Map.entry(Setting.BACKUP_DIR, "Backups"),
+            Map.entry(Setting.BACKEND, "Store"),
+            Map.entry(Setting.BIND_ADDR, "Cluster"),
+            Map.entry(Setting.MAIL_HOST, "Notifications"),
+            Map.entry(Setting.STATSD_ADDR, "Metrics and traces"),
+            Map.entry(Setting.HTTP_USER, "Logins and certificates"),
+            Map.entry(Setting.INTERFACE, "Names of other versions")));
 
     private ConfigurationReference() {}
 

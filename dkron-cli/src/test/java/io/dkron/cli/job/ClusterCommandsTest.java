@@ -40,6 +40,20 @@ class ClusterCommandsTest extends CommandTest {
                 """);
     }
 
+    @Test
+    void statusShowsWarningsAndStillSucceeds() {
+        server.answerNext(200, JSON, """
+                {"jobs":{"total":3},"running":0,"cluster":{"node":"s1","leader":"s1","store_status":"ok","spare_servers":0},
+                 "warnings":{"total":3,"items":[{"kind":"backup","subject":"s2","text":"the backup is overdue"}]}}
+                """).answerNext(200, JSON, MEMBERS);
+
+        assertThat(dkron("status").ends(0).out()).containsIgnoringWhitespaces("""
+                Warning: s2: the backup is overdue
+                Warning: 2 more
+                As seen by: s1
+                """);
+    }
+
     @ParameterizedTest
     @CsvSource({"calendar get jp, {}", "calendar list, []", "calendar set jp --holidays JP, {}"})
     void calendarCommandsPrintTheWarningsOfTheServer(String command, String body) {

@@ -42,6 +42,7 @@ final class Conflicts {
         pathPrefix();
         OidcRules.check(settings, problems, this::origin);
         AuditRules.check(settings, problems, warnings, this::origin);
+        BackupRules.check(settings, problems, warnings, this::origin);
         ClientCertificateRules.check(settings, problems, this::origin);
         Collector.check(settings, problems, this::origin);
         headers(Setting.OTEL_HEADERS);

@@ -241,6 +241,15 @@ public enum Setting {
             "32MiB",
             "maximum size of all records of changes, 1MiB to 256MiB; the oldest are deleted first; the leader's value counts"),
 
+    // Automatic backups.
+    BACKUP_DIR("backup-dir", SettingType.PATH, "", "folder into which this server writes backups by itself"),
+    BACKUP_SCHEDULE(
+            "backup-schedule",
+            SettingType.STRING,
+            "@daily",
+            "when it writes them; written like a job's schedule, in the server's time zone"),
+    BACKUP_KEEP("backup-keep", SettingType.INT, "7", "how many of its backups this server keeps", 1, 10_000),
+
     // The store.
     BACKEND(
             "backend",

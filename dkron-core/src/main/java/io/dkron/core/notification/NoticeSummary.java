@@ -113,6 +113,17 @@ public record NoticeSummary(
                         .toList());
     }
 
+    /** For an alert about a server, which has no job. */
+    public static NoticeSummary ofServer(Notice notice, Context context) {
+        Notice.Subject subject = notice.subject();
+        List<Fact> facts = new ArrayList<>();
+        add(facts, "Server", subject.node());
+        add(facts, "Time", time(subject.startedAt(), context.zone()));
+        Optional<JobLink> dashboard = page(notice, false, false, context);
+        return new NoticeSummary(
+                TextExcerpts.line(subject.headline()), subject.state(), facts, List.of(), "", dashboard, List.of());
+    }
+
     /** With the chain run of a failed step, and the jobs that it keeps from running. */
     public NoticeSummary withChainRun(String id, String blocked) {
         List<Fact> all = new ArrayList<>(facts);

@@ -74,6 +74,15 @@ public final class BackupService {
      * @throws BackupException if it stays incomplete
      */
     public void write(OutputStream out, Origin origin) throws IOException {
+        write(out, Optional.of(origin));
+    }
+
+    /** The same for an automatic backup. It gets no audit record, since it stays on this server. */
+    public void write(OutputStream out) throws IOException {
+        write(out, Optional.empty());
+    }
+
+    private void write(OutputStream out, Optional<Origin> origin) throws IOException {
         if (!running.tryAcquire()) {
             throw busy();
         }
@@ -82,7 +91,8 @@ public final class BackupService {
                 parts.feed().subscribe(Runtime.getRuntime().maxMemory() / HEAP_SHARE)) {
             BackupScan scan = new BackupScan(parts.store(), new BackupScope(parts.keys()), commits);
             // At the start, since an incomplete backup discloses data too.
-            parts.history().note(origin, new Subject("cluster", "store"), "backup requested");
+            origin.ifPresent(
+                    caller -> parts.history().note(caller, new Subject("cluster", "store"), "backup requested"));
             scan.write(out, parts.version(), parts.clock());
             LOG.log(
                     Level.INFO,

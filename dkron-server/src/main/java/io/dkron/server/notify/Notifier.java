@@ -157,6 +157,11 @@ public final class Notifier {
         return new ChannelTester(parts.settings(), parts.node(), senders, this::pool);
     }
 
+    /** Sends alerts about this server by the same channels. */
+    public ServerAlerter alerter() {
+        return new ServerAlerter(parts, senders, this::pool);
+    }
+
     /** Interrupts deliveries that are under way; the next leader repeats them. */
     public void stop() {
         pools.values().forEach(ThreadPoolExecutor::shutdownNow);

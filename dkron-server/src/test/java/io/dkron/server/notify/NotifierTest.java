@@ -191,6 +191,28 @@ class NotifierTest {
     }
 
     @Test
+    void anAlertOfTheServerGoesToTheRoutesForAlertsAndIsRetried() {
+        String address = "http://" + receiver.address();
+        receiver.status = 503;
+        notifier(
+                        "webhook-payload",
+                        "{{.Headline}}",
+                        "notify-routes",
+                        "status=alert -> " + address + "/alerts, owner=Billing -> " + address + "/billing")
+                .alerter()
+                .send(Moment.ALERT, "the backup failed");
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> receiver.got.size() >= 2);
+
+        assertThat(receiver.got).allSatisfy(got -> {
+            assertThat(got.uri()).isEqualTo("/alerts");
+            assertThat(got.body()).isEqualTo("Alert: server s1: the backup failed");
+            assertThat(got.header("Idempotency-Key"))
+                    .isEqualTo(receiver.got.get(0).header("Idempotency-Key"));
+        });
+    }
+
+    @Test
     void c146AWebhookGetsTheRenderedBodyItsHeadersAndAKeyThatStaysTheSame() throws Exception {
         Notifier notifier = notifier(
                 "webhook-endpoint", "http://me:secret@" + receiver.address() + "/hook?x=1",

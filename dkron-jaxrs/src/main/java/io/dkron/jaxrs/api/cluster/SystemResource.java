@@ -18,6 +18,7 @@ import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.model.JobQuery;
+import io.dkron.server.warning.WarningService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Instance;
@@ -47,6 +48,9 @@ import org.eclipse.microprofile.health.Startup;
 @Path("/")
 @ApplicationScoped
 public class SystemResource {
+    @Inject
+    private WarningService warnings;
+
     @Inject
     @Any
     private Instance<HealthCheck> checks;
@@ -137,11 +141,13 @@ public class SystemResource {
         if (!settings.bool(Setting.ENABLE_PROMETHEUS)) {
             throw ApiProblem.of(ProblemType.NOT_FOUND, "404 page not found");
         }
-        JobVisibility visible = JobVisibility.of(Call.of(http), jobs);
+        Call call = Call.of(http);
+        JobVisibility visible = JobVisibility.of(call, jobs);
+        Supplier<MetricSet> collected = () -> warnings.addMetrics(metrics.collect(visible::has), call.caller());
         if (settings.bool(Setting.MICROPROFILE) && visible.all()) { // all clients share the one registry
-            return container.metrics(() -> metrics.collect(visible::has), http);
+            return container.metrics(collected, http);
         }
-        return Response.ok(metrics.collect(visible::has).toString())
+        return Response.ok(collected.get().toString())
                 .header("Content-Type", MetricSet.MEDIA_TYPE)
                 .build();
     }

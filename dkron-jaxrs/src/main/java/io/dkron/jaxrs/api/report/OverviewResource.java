@@ -15,6 +15,7 @@ import io.dkron.core.json.JsonOut;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.store.StoreException;
+import io.dkron.core.warning.Warning;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.api.job.SituationRenderer;
@@ -30,6 +31,7 @@ import io.dkron.server.service.memory.BusyException;
 import io.dkron.server.service.model.CatalogJob;
 import io.dkron.server.service.model.JobQuery;
 import io.dkron.server.situation.SituationService;
+import io.dkron.server.warning.WarningService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -55,6 +57,7 @@ import java.util.stream.Stream;
 public class OverviewResource {
     private static final int MOST_BROKEN = 100;
     private static final int MOST_OWNERS = 1_000;
+    private static final int MAX_WARNINGS_PER_KIND = 10;
 
     @Inject
     private JobService jobs;
@@ -73,6 +76,9 @@ public class OverviewResource {
 
     @Inject
     private UndoneWorkRenderer undoneWork;
+
+    @Inject
+    private WarningService warnings;
 
     /**
      * The optional parts of the answer: results over time, and the maximum lengths of two lists. A list with 0 is left
@@ -127,6 +133,7 @@ public class OverviewResource {
         if (call.query().flag("explain")) {
             undoneWork.write(json, call.caller(), sight);
         }
+        warnings(json.name("warnings"), warnings.visibleTo(call.caller()));
         members(json);
         cluster(json);
         wanted.range().ifPresent(range -> results(json.name("results"), range, all));
@@ -139,6 +146,22 @@ public class OverviewResource {
             owners(json.name("owners"), all, wanted.owners());
         }
         json.endObject();
+    }
+
+    /** The limit is for each kind, so that the full disks of many agents do not hide a token. */
+    private static void warnings(JsonOut json, List<Warning> all) {
+        json.startObject().number("total", all.size()).name("items").startArray();
+        for (Warning.Kind kind : Warning.Kind.values()) {
+            all.stream()
+                    .filter(warning -> warning.kind() == kind)
+                    .limit(MAX_WARNINGS_PER_KIND)
+                    .forEach(warning -> json.startObject()
+                            .text("kind", kind.text())
+                            .text("subject", warning.subject())
+                            .text("text", warning.text())
+                            .endObject());
+        }
+        json.endArray().endObject();
     }
 
     private void quarantined(JsonOut json, JobVisibility sight) {

@@ -51,6 +51,20 @@ paths:
                       properties:
                         job: {type: string}
                         text: {type: string}
+                  warnings:
+                    type: object
+                    description: what is about to run out, as far as the caller may see it
+                    properties:
+                      total: {type: integer}
+                      items:
+                        type: array
+                        description: up to 10 of each kind
+                        items:
+                          type: object
+                          properties:
+                            kind: {type: string, description: 'backup, disk, certificate, token or calendar'}
+                            subject: {type: string, description: 'the name of the node, token or job'}
+                            text: {type: string}
                   orphaned:
                     type: array
                     description: the oldest 100 executions of deleted jobs that may still run

@@ -1,0 +1,150 @@
+package io.dkron.server.backup;
+
+import io.dkron.agent.disk.PrivateFiles;
+import io.dkron.agent.platform.Platform;
+import io.dkron.core.backup.BackupReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.URLEncoder;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The automatic backups of one server of one cluster, in a folder that may hold other files too. It touches only regular
+ * files with exactly the names that it gives. For one thread.
+ */
+final class BackupFolder {
+    private static final String COMPLETE = ".backup";
+    private static final String PARTIAL = ".partial";
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
+            .withResolverStyle(ResolverStyle.STRICT)
+            .withZone(ZoneOffset.UTC);
+
+    private static final Logger LOG = System.getLogger(BackupFolder.class.getName());
+
+    /** Writes a backup. */
+    @FunctionalInterface
+    interface Content {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    private final Path folder;
+    private final String prefix;
+
+    BackupFolder(Path folder, String cluster, String node) {
+        this.folder = folder;
+        this.prefix = "dkron_" + encoded(cluster) + "_" + encoded(node) + "_";
+    }
+
+    private static String encoded(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("*", "%2A");
+    }
+
+    /** When the newest backup began. Files from the future, written before the clock was set back, do not count. */
+    Optional<Instant> newest(Instant now) throws IOException {
+        return times(COMPLETE).stream().filter(time -> !time.isAfter(now)).findFirst();
+    }
+
+    /** Deletes what a crash has left of a backup. */
+    void deletePartial() throws IOException {
+        for (Instant time : times(PARTIAL)) {
+            Files.deleteIfExists(file(time, PARTIAL));
+        }
+    }
+
+    /**
+     * Writes a backup, which gets its final name only after it was forced to disk and read again.
+     *
+     * @throws BackupException if the content is not a complete backup
+     */
+    Path write(Instant time, Content content) throws IOException {
+        if (!Files.isDirectory(folder)) { // an existing folder keeps its mode, since others may use it
+            Files.createDirectories(folder, Platform.files().privateDirectory());
+        }
+        Path partial = file(time, PARTIAL);
+        Path complete = file(time, COMPLETE);
+        PrivateFiles.create(partial);
+        try {
+            try (OutputStream out = Channels.newOutputStream(open(partial))) {
+                content.writeTo(out);
+            }
+            try (FileChannel written = open(partial)) { // the content closes its stream
+                written.force(true);
+            }
+            BackupReader.verify(Files.newInputStream(partial));
+            Files.move(partial, complete);
+            Platform.files().forceDirectory(folder);
+            return complete;
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    private static FileChannel open(Path file) throws IOException {
+        return FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /** Deletes all backups but the one just written and the newest others, so that {@code keep} remain. */
+    void rotate(Path written, int keep) throws IOException {
+        List<Path> old = times(COMPLETE).stream()
+                .map(time -> file(time, COMPLETE))
+                .filter(file -> !file.equals(written))
+                .skip(keep - 1L)
+                .toList();
+        for (Path file : old) {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    private Path file(Instant time, String suffix) {
+        return folder.resolve(prefix + TIME.format(time) + suffix);
+    }
+
+    /** The times in the names of this server's files, newest first. */
+    private List<Instant> times(String suffix) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            return List.of();
+        }
+        Pattern own = Pattern.compile(Pattern.quote(prefix) + "(\\d{8}T\\d{6}Z)" + Pattern.quote(suffix));
+        List<Instant> times = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+            for (Path file : files) {
+                Matcher name = own.matcher(file.getFileName().toString());
+                if (name.matches() && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+                    parse(name.group(1)).ifPresent(times::add);
+                }
+            }
+        }
+        times.sort(Comparator.reverseOrder());
+        return times;
+    }
+
+    private static Optional<Instant> parse(String time) {
+        try {
+            return Optional.of(TIME.parse(time, Instant::from));
+        } catch (DateTimeParseException e) {
+            LOG.log(Level.DEBUG, "file with an impossible time ignored", e);
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package io.dkron.server.backup;
+
+import io.dkron.agent.gossip.SelfMember;
+import io.dkron.core.backup.BackupException;
+import io.dkron.core.config.BackupRules;
+import io.dkron.core.config.Setting;
+import io.dkron.core.config.Settings;
+import io.dkron.core.schedule.BoundSchedule;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Writes this server's automatic backups. Its only lasting state is the folder: a backup is due if the schedule has fired
+ * since the newest file, or if there is none. So a server that was down at the scheduled time catches up when it starts,
+ * and a restart causes no extra backup. One thread calls {@link #run}; the other methods never wait for the disk.
+ */
+public final class BackupScheduler implements Runnable {
+    private static final Logger LOG = System.getLogger(BackupScheduler.class.getName());
+    private static final Duration OVERDUE_AFTER = Duration.ofMinutes(15);
+    private static final Duration RETRY_PAUSE = Duration.ofMinutes(5); // each attempt may fill the disk again
+    private static final String WRITING = "it is still being written, or the folder does not respond";
+
+    /**
+     * @param cluster the cluster's id; empty until a server has led
+     * @param requireReady see {@link BackupService#requireReady}
+     */
+    record Source(Supplier<Optional<String>> cluster, Runnable requireReady, BackupFolder.Content content) {}
+
+    record Config(Path folder, String node, BoundSchedule schedule, int keep) {}
+
+    private final Config config;
+    private final Source source;
+    private final InstantSource clock;
+
+    private volatile Optional<Instant> newest = Optional.empty();
+    private volatile Instant due;
+    private volatile Optional<String> failure = Optional.empty();
+    private volatile String delay = WRITING;
+    private Instant nextAttempt;
+    private Instant lastRun;
+
+    BackupScheduler(Config config, Source source, InstantSource clock) {
+        this.config = config;
+        this.source = source;
+        this.clock = clock;
+        due = clock.instant();
+        nextAttempt = due;
+        lastRun = due;
+    }
+
+    /** Empty without {@code backup-dir}. */
+    public static Optional<BackupScheduler> of(
+            Settings settings, BackupService backups, Supplier<Optional<String>> cluster) {
+        return settings.path(Setting.BACKUP_DIR)
+                .map(folder -> new BackupScheduler(
+                        new Config(
+                                folder.toAbsolutePath(),
+                                SelfMember.name(settings),
+                                BackupRules.schedule(settings, ZoneId.systemDefault()),
+                                settings.integer(Setting.BACKUP_KEEP)),
+                        new Source(cluster, backups::requireReady, backups::write),
+                        InstantSource.system()));
+    }
+
+    /** When the newest good backup began. */
+    public Optional<Instant> newest() {
+        return newest;
+    }
+
+    /** Why the backup has failed or is overdue; empty if neither is the case. */
+    public Optional<String> problem() {
+        Instant expected = due;
+        if (Duration.between(expected, clock.instant()).compareTo(OVERDUE_AFTER) < 0) {
+            return failure;
+        }
+        return failure.or(() ->
+                Optional.of("the backup is overdue since " + expected.truncatedTo(ChronoUnit.SECONDS) + ": " + delay));
+    }
+
+    /** Writes a backup if one is due. */
+    @Override
+    public void run() {
+        Instant now = clock.instant();
+        if (now.isBefore(lastRun)) { // the clock was set back, so the planned times may be far away
+            due = now;
+            nextAttempt = now;
+        }
+        lastRun = now;
+        if (now.isBefore(nextAttempt)) {
+            return;
+        }
+        Optional<String> cluster = source.cluster().get();
+        if (cluster.isEmpty()) {
+            delay = "no leader is elected";
+            return;
+        }
+        try {
+            attempt(new BackupFolder(config.folder(), cluster.get(), config.node()), now);
+        } catch (IOException | RuntimeException e) { // whatever the cause, an operator has to learn of it
+            LOG.log(Level.DEBUG, "automatic backup failed", e);
+            failure = Optional.of("the backup to " + config.folder() + " failed: " + reason(e));
+            nextAttempt = Collections.min(List.of(next(now), clock.instant().plus(RETRY_PAUSE)));
+        }
+    }
+
+    private void attempt(BackupFolder folder, Instant now) throws IOException {
+        folder.deletePartial();
+        Optional<Instant> found = folder.newest(now);
+        if (found.isPresent() && next(found.get()).isAfter(now) && failure.isEmpty()) {
+            succeeded(found.get());
+            return;
+        }
+        newest = found.or(() -> newest);
+        try {
+            source.requireReady().run();
+        } catch (BackupException e) { // usual at a start and during an election; reported once it is overdue
+            delay = e.getMessage();
+            nextAttempt = now.plusSeconds(1);
+            return;
+        }
+        delay = WRITING;
+        Path file = folder.write(now, source.content());
+        LOG.log(Level.INFO, "backup written file={0}", file);
+        succeeded(now);
+        failure = rotate(folder, file);
+    }
+
+    /** A failure here is not retried before the next backup, since each retry would add a file. */
+    private Optional<String> rotate(BackupFolder folder, Path written) {
+        try {
+            folder.rotate(written, config.keep());
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("old backups in " + config.folder() + " cannot be deleted: " + reason(e));
+        }
+    }
+
+    private void succeeded(Instant begun) {
+        newest = Optional.of(begun);
+        delay = WRITING;
+        // A backup that takes longer than the interval must not be overdue when it ends.
+        due = Collections.max(List.of(next(begun), clock.instant()));
+        nextAttempt = due;
+    }
+
+    private Instant next(Instant after) {
+        return config.schedule().next(after).orElse(Instant.MAX);
+    }
+
+    private static String reason(Exception e) {
+        if (e instanceof AccessDeniedException) {
+            return "permission denied";
+        }
+        if (e instanceof FileAlreadyExistsException exists) {
+            return "another file has the name " + exists.getFile();
+        }
+        // Without the file's name, which differs with each attempt.
+        String reason = e instanceof FileSystemException ofFile ? ofFile.getReason() : e.getMessage();
+        return reason == null ? e.getClass().getSimpleName() : reason;
+    }
+}

@@ -1,0 +1,215 @@
+package io.dkron.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.backup.BackupException;
+import io.dkron.core.backup.Backups;
+import io.dkron.core.cluster.LeaderRecord;
+import io.dkron.core.config.BackupRules;
+import io.dkron.core.config.Settings;
+import io.dkron.core.schedule.BoundSchedule;
+import io.dkron.core.time.ManualClock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackupSchedulerTest {
+    private static final Instant START = Instant.parse("2027-03-01T12:00:00Z");
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final byte[] BACKUP =
+            Backups.file(Map.of(), new LeaderRecord("c1", 1, "s1", "nonce", 1, Instant.EPOCH), START);
+
+    private final ManualClock clock = new ManualClock(START);
+    private BackupFolder.Content content = out -> out.write(BACKUP);
+    private boolean hasLeader = true;
+    private Path folder;
+
+    @BeforeEach
+    void chooseFolder(@TempDir Path directory) {
+        folder = directory.resolve("backups");
+    }
+
+    private BackupScheduler started(String cluster, String node) {
+        BoundSchedule daily = BackupRules.schedule(Settings.defaults(), ZoneOffset.UTC);
+        BackupScheduler scheduler = new BackupScheduler(
+                new BackupScheduler.Config(folder, node, daily, 2),
+                new BackupScheduler.Source(
+                        () -> Optional.of(cluster), this::requireLeader, out -> content.writeTo(out)),
+                clock);
+        scheduler.run();
+        return scheduler;
+    }
+
+    private void requireLeader() {
+        if (!hasLeader) {
+            throw new BackupException(BackupException.Reason.NO_LEADER, "no leader is elected");
+        }
+    }
+
+    private void runAfter(Duration time, BackupScheduler scheduler) {
+        clock.advance(time);
+        scheduler.run();
+    }
+
+    private List<String> files() throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    @Test
+    void writesAtTheFirstStartAndOnScheduleAndKeepsTheNewest() throws IOException {
+        BackupScheduler scheduler = started("c1", "s1");
+        runAfter(Duration.ofHours(11), scheduler);
+        assertThat(files()).containsExactly("dkron_c1_s1_20270301T120000Z.backup");
+
+        runAfter(Duration.ofHours(1), scheduler);
+        runAfter(DAY, scheduler);
+
+        assertThat(files())
+                .containsExactly("dkron_c1_s1_20270302T000000Z.backup", "dkron_c1_s1_20270303T000000Z.backup");
+        assertThat(folder.resolve(files().get(1))).hasBinaryContent(BACKUP);
+        assertThat(scheduler.problem()).isEmpty();
+    }
+
+    @Test
+    void aRestartWritesABackupOnlyIfOneWasMissed() throws IOException {
+        started("c1", "s1");
+        clock.advance(Duration.ofHours(1));
+        assertThat(started("c1", "s1").newest()).contains(START);
+        assertThat(files()).hasSize(1);
+
+        clock.advance(DAY);
+
+        assertThat(started("c1", "s1").problem()).isEmpty();
+        assertThat(files()).last().isEqualTo("dkron_c1_s1_20270302T130000Z.backup");
+    }
+
+    @Test
+    void waitsForALeaderAndIsOverdueAfterAQuarterOfAnHour() throws IOException {
+        hasLeader = false;
+        BackupScheduler scheduler = started("c1", "s1");
+        runAfter(Duration.ofMinutes(14), scheduler);
+        assertThat(scheduler.problem()).isEmpty();
+        runAfter(Duration.ofMinutes(1), scheduler);
+        assertThat(scheduler.problem())
+                .contains("the backup is overdue since 2027-03-01T12:00:00Z: no leader is elected");
+
+        hasLeader = true;
+        runAfter(Duration.ofSeconds(1), scheduler);
+
+        assertThat(files()).hasSize(1);
+        assertThat(scheduler.problem()).isEmpty();
+    }
+
+    @Test
+    void aWriteThatHangsIsOverdueAndHasNoFinalName() {
+        BackupScheduler scheduler = started("c1", "s1");
+        List<Object> seen = new ArrayList<>();
+        content = out -> {
+            clock.advance(Duration.ofHours(13));
+            seen.add(scheduler.problem().orElse(""));
+            seen.addAll(files());
+            out.write(BACKUP);
+        };
+
+        runAfter(Duration.ofHours(12), scheduler);
+
+        assertThat(seen.get(0)).asString().contains("overdue", "still being written");
+        assertThat(seen).endsWith("dkron_c1_s1_20270301T120000Z.backup", "dkron_c1_s1_20270302T000000Z.partial");
+    }
+
+    @Test
+    void aFullDiskOrAnUnreadableResultDeletesNothingAndLeavesNothing() throws IOException {
+        BackupScheduler scheduler = started("c1", "s1");
+        runAfter(DAY, scheduler);
+        List<String> good = files();
+
+        content = out -> {
+            out.write(BACKUP, 0, 10);
+            throw new IOException("No space left on device");
+        };
+        runAfter(DAY, scheduler);
+        assertThat(scheduler.problem().orElseThrow()).endsWith("failed: No space left on device");
+        content = out -> out.write(BACKUP, 0, BACKUP.length / 2);
+        runAfter(DAY, scheduler);
+        assertThat(scheduler.problem()).isPresent();
+        assertThat(files()).isEqualTo(good);
+
+        content = out -> out.write(BACKUP);
+        runAfter(Duration.ofMinutes(4), scheduler);
+        assertThat(files()).isEqualTo(good);
+        runAfter(Duration.ofMinutes(1), scheduler);
+        assertThat(scheduler.problem()).isEmpty();
+        assertThat(files()).last().isEqualTo("dkron_c1_s1_20270304T120500Z.backup");
+    }
+
+    @Test
+    void otherServersAndAnEmptyReplacementKeepTheirOwnFiles() throws IOException {
+        started("c1", "s1");
+        started("c1", "s1_b");
+        started("c1", "../s");
+        List<String> others = files();
+
+        for (BackupScheduler scheduler : List.of(started("c2", "s1"), started("c1", "s"))) {
+            runAfter(DAY, scheduler);
+            runAfter(DAY, scheduler);
+        }
+
+        assertThat(files()).hasSize(7).containsAll(others);
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void deletesItsOwnLeftoversButNoLinksOrForeignFiles() throws IOException {
+        Files.createDirectory(folder);
+        Path notes = Files.createFile(folder.resolve("notes"));
+        Files.createSymbolicLink(folder.resolve("dkron_c1_s1_20200101T000000Z.backup"), notes);
+        Files.createDirectory(folder.resolve("dkron_c1_s1_20200102T000000Z.backup"));
+        Files.createFile(folder.resolve("dkron_c1_s1_20200103T000000Z.backup.gpg"));
+        Files.createFile(folder.resolve("dkron_c1_s1_20200230T000000Z.backup"));
+        Files.createFile(folder.resolve("dkron_c1_s2_20200104T000000Z.partial"));
+        List<String> foreign = files();
+        Files.createFile(folder.resolve("dkron_c1_s1_20200104T000000Z.partial"));
+
+        BackupScheduler scheduler = started("c1", "s1");
+        runAfter(DAY, scheduler);
+        runAfter(DAY, scheduler);
+
+        assertThat(files()).hasSize(foreign.size() + 2).containsAll(foreign);
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void filesAndANewFolderArePrivate() throws IOException {
+        started("c1", "s1");
+
+        assertThat(Files.getPosixFilePermissions(folder)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        assertThat(Files.getPosixFilePermissions(folder.resolve(files().get(0))))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
+    void aClockThatWasSetBackNeitherStopsBackupsNorDeletesTheNewOne() throws IOException {
+        BackupScheduler scheduler = started("c1", "s1");
+        runAfter(DAY, scheduler);
+
+        runAfter(Duration.ofDays(-29), scheduler);
+
+        assertThat(files()).hasSize(2).contains("dkron_c1_s1_20270201T120000Z.backup");
+    }
+}
