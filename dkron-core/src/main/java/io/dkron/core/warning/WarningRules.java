@@ -43,19 +43,26 @@ public final class WarningRules {
 
     /** Tools renew a certificate when a third of its time is left, so one that they manage never gets a warning. */
     public static Optional<String> certificate(String file, Instant validFrom, Instant expires, Instant now) {
-        Duration quarter = Duration.between(validFrom, expires).dividedBy(4);
-        if (now.isBefore(expires.minus(Collections.min(List.of(quarter, CERTIFICATE_NOTICE))))) {
+        if (now.isBefore(expires.minus(notice(validFrom, expires, CERTIFICATE_NOTICE)))) {
             return Optional.empty();
         }
         return Optional.of("the certificate in " + file + " " + expiry(expires, now));
     }
 
+    /** The warning lasts as long after the expiry as before it, so short-lived tokens do not pile up. */
     public static Optional<String> token(Account token, Instant now) {
         boolean inUse = token.lastUsed().orElse(Instant.MIN).isAfter(now.minus(TOKEN_IN_USE));
-        if (!inUse || !token.expired(now.plus(TOKEN_NOTICE))) {
-            return Optional.empty();
-        }
-        return Optional.of("the token " + expiry(token.expires().orElseThrow(), now) + "; replace and revoke it");
+        return token.expires()
+                .filter(expires -> inUse
+                        && Duration.between(now, expires)
+                                        .abs()
+                                        .compareTo(notice(token.created(), expires, TOKEN_NOTICE))
+                                <= 0)
+                .map(expires -> "the token " + expiry(expires, now) + "; replace and revoke it");
+    }
+
+    private static Duration notice(Instant validFrom, Instant expires, Duration longest) {
+        return Collections.min(List.of(Duration.between(validFrom, expires).dividedBy(4), longest));
     }
 
     /** Searches through up to eight years, which can take a fraction of a second. */

@@ -69,6 +69,18 @@ class WarningRulesTest {
     }
 
     @Test
+    void aShortLivedTokenGetsAWarningOnlyAroundItsExpiry() {
+        Account token = new Account(
+                        Account.Kind.TOKEN, "ci", List.of(), "hash", NOW, "", Optional.of(day(8)), Optional.empty())
+                .lastUsed(Optional.of(NOW));
+
+        assertThat(WarningRules.token(token, day(5))).isEmpty();
+        assertThat(WarningRules.token(token, day(7))).isPresent();
+        assertThat(WarningRules.token(token, day(9))).isPresent();
+        assertThat(WarningRules.token(token, day(11))).isEmpty();
+    }
+
+    @Test
     void aCalendarGetsAWarning30DaysBeforeTheLastRun() {
         assertThat(onlyOn("2027-04-15", daily())).isEmpty();
         assertThat(onlyOn("03-10", daily())).isEmpty();

@@ -43,7 +43,7 @@ class WarningServiceTest {
                     "ci",
                     List.of(),
                     "hash",
-                    NOW,
+                    NOW.minusSeconds(3_600),
                     "",
                     Optional.of(NOW.plusSeconds(60)),
                     Optional.empty(),
