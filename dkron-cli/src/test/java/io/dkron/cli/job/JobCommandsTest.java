@@ -229,7 +229,8 @@ class JobCommandsTest extends CommandTest {
                         "  see: dkron job logs backup 1-a",
                         "b: failed, 1.5s",
                         "  see: dkron job logs backup 2-b",
-                        "a: success in attempt 2, 1.5s");
+                        "a: success in attempt 2, 1.5s",
+                        "1 of 2 nodes succeeded; 1 failed: b");
         assertThat(server.header("Prefer")).contains("respond-async");
     }
 
@@ -369,6 +370,21 @@ class JobCommandsTest extends CommandTest {
                         "STARTED                           NODE  STATE    DURATION  ATTEMPT  TRIGGER  FOR                      EXECUTION",
                         "2026-01-02 04:00:00 CET (4m ago)  a     success  1.5s      1        manual   1970-01-01 01:00:00 CET  1-a");
         assertThat(server.asked()).contains("GET /v1/jobs/backup/executions?_end=3&output_size_limit=0");
+    }
+
+    @Test
+    void aHistoryThatIsCutSaysSo() {
+        String one = "[" + run("7-a", "a", "failed", 1) + "]";
+        server.answerNext(200, one, "X-Total-Count", "300");
+        assertThat(dkron("job", "history", "backup").ends(0).err()).contains("1 of 300 executions are shown");
+
+        server.answerNext(200, one, "Dkron-Oldest-Whole-Run", "1767322800000000000");
+        assertThat(dkron("job", "history", "backup").ends(0).err())
+                .contains("of runs before 2026-01-02 04:00:00 CET, only failures are kept");
+
+        server.answerNext(200, one, "X-Total-Count", "300");
+        assertThat(dkron("job", "history", "backup", "-o", "json").ends(0).err())
+                .isEmpty();
     }
 
     @Test

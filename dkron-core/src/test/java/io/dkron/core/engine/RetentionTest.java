@@ -91,9 +91,12 @@ class RetentionTest {
         run(SUCCESS);
 
         assertThat(runs.states("a")).hasSize(301).startsWith(FAILED).containsOnlyOnce(FAILED);
-        assertThat(new RetentionRule(RetentionLimits.DEFAULT, 2).oldestWholeRun(bench.executions("a")))
+        assertThat(new RetentionRule(RetentionLimits.DEFAULT, 2).oldestWholeRun(bench.executions("a"), 599))
                 .hasValue(bench.job("a").state().lastGroup());
-        assertThat(new RetentionRule(RetentionLimits.DEFAULT, 302).oldestWholeRun(bench.executions("a")))
+        assertThat(new RetentionRule(RetentionLimits.DEFAULT, 302).oldestWholeRun(bench.executions("a"), 599))
+                .as("after the limit was raised")
+                .hasValue(bench.job("a").state().lastGroup());
+        assertThat(new RetentionRule(RetentionLimits.DEFAULT, 302).oldestWholeRun(bench.executions("a"), 300))
                 .isEmpty();
     }
 

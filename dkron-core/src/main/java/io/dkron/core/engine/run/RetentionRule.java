@@ -1,6 +1,7 @@
 package io.dkron.core.engine.run;
 
 import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.ExecutionSummary;
 import io.dkron.core.execution.RunClass;
 import io.dkron.core.job.RetentionLimits;
@@ -45,17 +46,35 @@ public record RetentionRule(RetentionLimits keep, int defaultLimit) {
         }
     }
 
-    /** The oldest regular run that is whole, if the limit is reached. Of older ones, only failures are left. */
-    public OptionalLong oldestWholeRun(List<Execution> stored) {
-        Quota runs = new Quota(keep.runs(), defaultLimit, true);
-        OptionalLong oldest = stored.stream()
+    /**
+     * The oldest regular run that is whole, if the limit is reached or was lower before. Of older ones, only failures are left.
+     *
+     * @param successes the job's counter, which includes deleted executions
+     */
+    public OptionalLong oldestWholeRun(List<Execution> stored, long successes) {
+        List<Execution> regular = stored.stream()
                 .filter(each -> each.state().settled() && each.runClass().retainedWith() == RunClass.REGULAR)
-                .map(Execution::group)
-                .sorted(Comparator.reverseOrder())
-                .mapToLong(Long::longValue)
+                .sorted(Comparator.comparingLong(Execution::group).reversed())
+                .toList();
+        Quota runs = new Quota(keep.runs(), defaultLimit, true);
+        OptionalLong oldest = regular.stream()
+                .mapToLong(Execution::group)
                 .takeWhile(runs::take)
                 .min();
-        return runs.take(Long.MAX_VALUE) ? OptionalLong.empty() : oldest;
+        boolean full = !runs.take(Long.MAX_VALUE);
+        boolean allSuccessesKept = stored.stream().filter(Execution::success).count() >= successes;
+        return full ? oldest : allSuccessesKept ? OptionalLong.empty() : afterBareFailures(regular);
+    }
+
+    /** The oldest run that has more than failures, if older ones are left. */
+    private static OptionalLong afterBareFailures(List<Execution> newestFirst) {
+        return newestFirst.stream()
+                .filter(each -> each.state() != ExecutionState.FAILED)
+                .mapToLong(Execution::group)
+                .min()
+                .stream()
+                .filter(group -> group > newestFirst.get(newestFirst.size() - 1).group())
+                .findFirst();
     }
 
     private static final class Quota {

@@ -72,9 +72,9 @@ public class ExecutionsResource {
                 ExecutionJson.View.LISTED,
                 GroupResult.statuses(all));
         jobs.find(new JobName(job))
-                .map(found -> found.job().definition().get(JobFields.KEEP))
-                .ifPresent(keep -> new RetentionRule(keep, settings.integer(Setting.EXECUTIONS_KEPT))
-                        .oldestWholeRun(all)
+                .ifPresent(found -> new RetentionRule(
+                                found.job().definition().get(JobFields.KEEP), settings.integer(Setting.EXECUTIONS_KEPT))
+                        .oldestWholeRun(all, found.job().state().successCount())
                         .ifPresent(group -> answer.header("Dkron-Oldest-Whole-Run", group)));
         return Rendered.counted(answer, call, all.size(), rows).build();
     }
