@@ -102,7 +102,7 @@ test('a run on many nodes is one row, whose failures come first', () => {
     const retried = [1, 2, 3, 4].map((attempt) => run('1', 'n1', 'failed', attempt));
 
     assert.deepEqual(foldWideRuns([...wide, ...retried]), [wide, ...retried]);
-    assert.deepEqual(failuresFirst(wide).map((each) => `${each.node_name} ${each.state}`), ['n3 failed', 'n1 success', 'n2 success', 'n10 success', 'n1 failed']);
+    assert.deepEqual(failuresFirst(wide).map((each) => `${each.node_name} ${each.state}`), ['n3 failed', 'n1 success', 'n1 failed', 'n2 success', 'n10 success']);
     assert.equal(statusOf(wide), 'partially_failed');
     assert.equal(statusOf(wide.slice(0, 4)), 'success');
     assert.equal(statusOf([...wide, run('2', 'n4', 'waiting')]), 'running');

@@ -123,10 +123,11 @@ function groupRows(group, view) {
     const took = group.finishedAt === null ? el('span', { 'data-since': group.startedAt }) : span(group.finishedAt - group.startedAt);
     const idle = group.status === 'running' && !group.members.some((member) => member.state === 'running');
     const [wide, open] = [isWide(group.members), view.opened.has(group.group)];
+    const cut = view.oldestWhole !== null && BigInt(group.group) < BigInt(view.oldestWhole); // its successes are gone
     const head = el('tr', { class: `group ${pointed ? 'pointed' : ''}` },
         el('th', { scope: 'row' }, timeNode(group.startedAt, view.job.timezone), instantNote(group, view.job.timezone)), el('td', {}, chip(idle ? 'waiting' : group.status), group.resume), el('td', {}, took),
         wide ? el('td', { colspan: '3', class: 'muted waits' }, nodesButton(group.group, group.members, open, () => view.toggle(group.group)), tally(group.members))
-            : el('td', { colspan: '3', class: 'muted' }, sayCount('job.group', group.members.length, number(good), number(nodes))));
+            : el('td', { colspan: '3', class: 'muted' }, cut ? null : sayCount('job.group', group.members.length, number(good), number(nodes))));
     const members = wide ? failuresFirst(open ? group.members : []) : group.members;
     return [head, ...members.map((member) => executionRow(member, group, view))];
 }

@@ -68,7 +68,7 @@ export class RunTable {
 
 /** @param {Started[]} members @param {HTMLElement} button */
 function wideCells(members, button) {
-    const [first] = failuresFirst(members);
+    const [first] = [...members].sort((a, b) => a.attempt - b.attempt);
     const start = Math.min(...members.map((run) => Number(instant(run.started_at))));
     const end = Math.max(...members.map((run) => instant(run.finished_at) ?? Infinity));
     const resumable = members.find((run) => run.resumable);
@@ -79,7 +79,7 @@ function wideCells(members, button) {
         [timeNode(start), worksFor(first)],
         end === Infinity ? el('span', { 'data-since': start }) : span(end - start),
         button,
-        triggerOf({ ...first, attempt: 1 }),
+        triggerOf(first),
     ];
 }
 

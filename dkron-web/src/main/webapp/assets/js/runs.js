@@ -9,7 +9,7 @@ import { prefixed } from './prefix.js';
 import { UNSTARTED, VIEWS, periodOf, rangeOf, readFilter, runsPage } from './runs-address.js';
 import { RunFilters } from './runs-filters.js';
 import { RunTable } from './runs-list.js';
-import { inOrder } from './runs-rows.js';
+import { foldWideRuns, inOrder } from './runs-rows.js';
 import { findRuns } from './runs-search.js';
 import { RunTimeline } from './runs-timeline.js';
 import { statusIcon } from './status.js';
@@ -164,7 +164,7 @@ class Runs extends Page {
             el('span', {}, sayCount('runs.missed', missed), ' ', state === '' ? this.#link({ state: 'missed', view: 'list' }, {}, say('runs.missed.show')) : null)]);
         this.#showResults(found);
         setText(this.#count, [
-            UNSTARTED.includes(state) ? '' : sayCount(next || cursor ? 'runs.count.part' : 'runs.count', runs.length),
+            UNSTARTED.includes(state) ? '' : sayCount(next || cursor ? 'runs.count.part' : 'runs.count', foldWideRuns(runs).length),
             unstarted.length > 0 ? sayCount('runs.count.unstarted', unstarted.length) : '', omitted > 0 ? sayCount('runs.count.omitted', omitted) : '',
         ].join(' ').trim());
         setChildren(this.#pager, `${next} ${cursor} ${this.#address({})}`, () => [

@@ -10,10 +10,13 @@ import { number, say } from './words.js';
 const WIDE = 4;
 const ORDER = ['failed', 'lost', 'running', 'waiting', 'cancelled', 'success'];
 
+/** @param {Member} member */
+const origin = (member) => member.first_node ?? member.node_name;
+
 /** The last attempt for each node that the run began on. @template {Member} T @param {T[]} members */
 function lastAttempts(members) {
     const counted = members.filter((member) => !member.replacement).sort((a, b) => a.attempt - b.attempt);
-    return [...new Map(counted.map((member) => [member.first_node ?? member.node_name, member])).values()];
+    return [...new Map(counted.map((member) => [origin(member), member])).values()];
 }
 
 /** @param {Member[]} members the executions of one run */
@@ -21,11 +24,11 @@ export function isWide(members) {
     return members.length >= WIDE && lastAttempts(members).length >= WIDE;
 }
 
-/** Attempts that were repeated come last. @template {Member} T @param {T[]} members */
+/** A node's last attempt decides its place, and the earlier ones follow it. @template {Member} T @param {T[]} members */
 export function failuresFirst(members) {
-    const last = new Set(lastAttempts(members));
-    const rank = (/** @type {T} */ member) => (last.has(member) ? ORDER.indexOf(member.state) : ORDER.length);
-    return [...members].sort((a, b) => rank(a) - rank(b) || a.node_name.localeCompare(b.node_name, undefined, { numeric: true }));
+    const ranks = new Map(lastAttempts(members).map((member) => [origin(member), ORDER.indexOf(member.state)]));
+    const rank = (/** @type {T} */ member) => ranks.get(origin(member)) ?? ORDER.length;
+    return [...members].sort((a, b) => rank(a) - rank(b) || origin(a).localeCompare(origin(b), undefined, { numeric: true }) || b.attempt - a.attempt);
 }
 
 /** Such as "Failed: 3, Success: 297". @param {Member[]} members */
