@@ -256,7 +256,7 @@ public final class Server {
                 new BackupComponents.Context(
                         guard, copy, leading, barrier, store.history(), features, clocks.engine()));
         access = copy.access(parts, route);
-        upkeep = new UpkeepComponents(parts, copy, access, backups.backups());
+        upkeep = new UpkeepComponents(parts, guard, copy, access, backups.backups());
         upkeep.register(metrics);
         logins = new LoginAudit(store.history()::note, access.authentication()::isUser);
         executions = new ExecutionService(new ExecutionService.Parts(

@@ -5,8 +5,11 @@ import io.dkron.agent.node.LifeCycle;
 import io.dkron.agent.node.NodeWarnings;
 import io.dkron.agent.process.RepeatedTask;
 import io.dkron.core.access.Account;
-import io.dkron.core.cluster.LeaderRecord;
+import io.dkron.core.config.Setting;
 import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.kind.StoredKind;
+import io.dkron.core.store.Keys;
+import io.dkron.core.store.Store;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.backup.BackupMonitor;
 import io.dkron.server.backup.BackupScheduler;
@@ -41,7 +44,7 @@ final class UpkeepComponents {
     private final WarningService warnings;
     private final Optional<BackupScheduler> backups;
 
-    UpkeepComponents(ServerParts parts, ReadSide copy, AccessService access, BackupService backupService) {
+    UpkeepComponents(ServerParts parts, Store store, ReadSide copy, AccessService access, BackupService backupService) {
         this.parts = parts;
         calendars = new CalendarChecker(
                 () -> copy.model().jobs().unordered().stream().map(CatalogJob::job),
@@ -49,8 +52,12 @@ final class UpkeepComponents {
                 InstantSource.system());
         warnings = new WarningService(
                 parts.cluster().peers()::all, () -> access.all(Account.Kind.TOKEN), calendars, InstantSource.system());
+        Keys keys = new Keys(parts.settings().string(Setting.KEYSPACE));
         backups = BackupScheduler.of(
-                parts.settings(), backupService, () -> copy.model().leader().map(LeaderRecord::clusterId));
+                parts.settings(),
+                backupService,
+                () -> copy.model().leader(),
+                () -> StoredKinds.RESTORED.find(store, keys, StoredKind.SINGLE));
     }
 
     WarningService warnings() {

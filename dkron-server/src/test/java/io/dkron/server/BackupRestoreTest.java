@@ -131,6 +131,20 @@ class BackupRestoreTest {
     }
 
     @Test
+    void aRestoreIsFollowedByAnAutomaticBackup() throws IOException {
+        Node source = new Node("old");
+        source.save(manual("a"), JobService.SaveMode.STORE);
+        Node target = new Node(
+                "new", Map.of("dkron.backup-dir", directory.resolve("backups").toString()));
+        await().atMost(TIMEOUT).until(() -> target.lastBackupSecond() > 0);
+        long empty = target.lastBackupSecond();
+
+        target.restore(source.backup(), PLAIN);
+
+        await().atMost(TIMEOUT).until(() -> target.lastBackupSecond() > empty);
+    }
+
+    @Test
     void P27aFiringThatFellDueSinceTheBackupIsMissedEvenWithinItsGrace() throws IOException {
         Node target = new Node("new");
         Instant due = Instant.now().truncatedTo(ChronoUnit.SECONDS).minusSeconds(1);

@@ -24,6 +24,9 @@ record RestoreFormatter(boolean dryRun, boolean suspended) {
     List<String> lines(Map<String, Object> summary) {
         List<String> lines = new ArrayList<>();
         Map<String, Object> records = Fields.object(summary, "records");
+        if (!records.containsKey("job")) { // easily chosen by mistake: a new server's first backup is its newest
+            lines.add("the backup has no jobs");
+        }
         for (String kind : LISTED) {
             if (records.containsKey(kind)) {
                 String count = Fields.number(records, kind);

@@ -74,7 +74,9 @@ class BackupCommandsTest extends CommandTest {
                         "restore", Files.write(folder.resolve("b"), backup).toString(), "--ignore-missing-keys")
                 .ends(0);
 
-        assertThat(result.out()).contains("restored the backup of 2026-01-02 04:04:05", "7  job", "unknown outcome: 2");
+        assertThat(result.out())
+                .contains("restored the backup of 2026-01-02 04:04:05", "7  job", "unknown outcome: 2")
+                .doesNotContain("no jobs");
         assertThat(result.err()).contains("set them again: db");
         assertThat(server.asked()).last().asString().contains("replace=false&dry_run=false&ignore_missing_keys=true");
     }
@@ -111,7 +113,12 @@ class BackupCommandsTest extends CommandTest {
     @Test
     void aSuspendedRestoreNamesHeldTasksAndNoInternalKinds() throws IOException {
         assertThat(restoreSuspended("known").ends(0).out())
-                .contains("3  tasks", "4  audit records", "held: 2 tasks of remind", "dkron resume --all")
+                .contains(
+                        "the backup has no jobs",
+                        "3  tasks",
+                        "4  audit records",
+                        "held: 2 tasks of remind",
+                        "dkron resume --all")
                 .doesNotContain("index");
         assertThat(server.asked()).last().asString().contains("suspended=true");
     }

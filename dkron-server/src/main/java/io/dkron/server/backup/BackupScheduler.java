@@ -2,6 +2,7 @@ package io.dkron.server.backup;
 
 import io.dkron.agent.gossip.SelfMember;
 import io.dkron.core.backup.BackupException;
+import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.config.BackupRules;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
 
 /**
  * Writes this server's automatic backups. Its only lasting state is the folder: a backup is due if the schedule has fired
- * since the newest file, or if there is none. So a server that was down at the scheduled time catches up when it starts,
+ * or a restore has ended since the newest file, or if there is none. So a server that was down at the scheduled time catches up when it starts,
  * and a restart causes no extra backup. One thread calls {@link #run}; the other methods never wait for the disk.
  */
 public final class BackupScheduler implements Runnable {
@@ -35,10 +36,15 @@ public final class BackupScheduler implements Runnable {
     private static final String WRITING = "it is still being written, or the folder does not respond";
 
     /**
-     * @param cluster the cluster's id; empty until a server has led
+     * @param leader empty until a server has led
+     * @param restored when the cluster's data were last restored; reads the store
      * @param requireReady see {@link BackupService#requireReady}
      */
-    record Source(Supplier<Optional<String>> cluster, Runnable requireReady, BackupFolder.Content content) {}
+    record Source(
+            Supplier<Optional<LeaderRecord>> leader,
+            Supplier<Optional<Instant>> restored,
+            Runnable requireReady,
+            BackupFolder.Content content) {}
 
     record Config(Path folder, String node, BoundSchedule schedule, int keep) {}
 
@@ -52,6 +58,8 @@ public final class BackupScheduler implements Runnable {
     private volatile String delay = WRITING;
     private Instant nextAttempt;
     private Instant lastRun;
+    private long term;
+    private Instant afterRestore = Instant.MIN;
 
     BackupScheduler(Config config, Source source, InstantSource clock) {
         this.config = config;
@@ -64,7 +72,10 @@ public final class BackupScheduler implements Runnable {
 
     /** Empty without {@code backup-dir}. */
     public static Optional<BackupScheduler> of(
-            Settings settings, BackupService backups, Supplier<Optional<String>> cluster) {
+            Settings settings,
+            BackupService backups,
+            Supplier<Optional<LeaderRecord>> leader,
+            Supplier<Optional<Instant>> restored) {
         return settings.path(Setting.BACKUP_DIR)
                 .map(folder -> new BackupScheduler(
                         new Config(
@@ -72,7 +83,7 @@ public final class BackupScheduler implements Runnable {
                                 SelfMember.name(settings),
                                 BackupRules.schedule(settings, ZoneId.systemDefault()),
                                 settings.integer(Setting.BACKUP_KEEP)),
-                        new Source(cluster, backups::requireReady, backups::write),
+                        new Source(leader, restored, backups::requireReady, backups::write),
                         InstantSource.system()));
     }
 
@@ -100,20 +111,37 @@ public final class BackupScheduler implements Runnable {
             nextAttempt = now;
         }
         lastRun = now;
-        if (now.isBefore(nextAttempt)) {
-            return;
-        }
-        Optional<String> cluster = source.cluster().get();
-        if (cluster.isEmpty()) {
+        Optional<LeaderRecord> leader = source.leader().get();
+        if (leader.isEmpty()) {
             delay = "no leader is elected";
             return;
         }
+        noticeRestore(leader.get(), now);
+        if (now.isBefore(nextAttempt)) {
+            return;
+        }
         try {
-            attempt(new BackupFolder(config.folder(), cluster.get(), config.node()), now);
+            attempt(new BackupFolder(config.folder(), leader.get().clusterId(), config.node()), now);
         } catch (IOException | RuntimeException e) { // whatever the cause, an operator has to learn of it
             LOG.log(Level.DEBUG, "automatic backup failed", e);
             failure = Optional.of("the backup to " + config.folder() + " failed: " + reason(e));
             nextAttempt = Collections.min(List.of(next(now), clock.instant().plus(RETRY_PAUSE)));
+        }
+    }
+
+    /** A restore ends with a new term. Without a backup then, the only one of a new cluster would be empty for a day. */
+    private void noticeRestore(LeaderRecord leader, Instant now) {
+        if (leader.term() == term) {
+            return;
+        }
+        Instant known = afterRestore;
+        afterRestore = source.restored()
+                .get()
+                .map(at -> at.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1)) // the names of files have whole seconds
+                .orElse(Instant.MIN);
+        term = leader.term();
+        if (!afterRestore.equals(known)) {
+            nextAttempt = now;
         }
     }
 
@@ -158,7 +186,8 @@ public final class BackupScheduler implements Runnable {
     }
 
     private Instant next(Instant after) {
-        return config.schedule().next(after).orElse(Instant.MAX);
+        Instant scheduled = config.schedule().next(after).orElse(Instant.MAX);
+        return after.isBefore(afterRestore) && afterRestore.isBefore(scheduled) ? afterRestore : scheduled;
     }
 
     private static String reason(Exception e) {

@@ -36,6 +36,8 @@ class BackupSchedulerTest {
     private final ManualClock clock = new ManualClock(START);
     private BackupFolder.Content content = out -> out.write(BACKUP);
     private boolean hasLeader = true;
+    private long term = 1;
+    private Optional<Instant> restored = Optional.empty();
     private Path folder;
 
     @BeforeEach
@@ -48,7 +50,10 @@ class BackupSchedulerTest {
         BackupScheduler scheduler = new BackupScheduler(
                 new BackupScheduler.Config(folder, node, daily, 2),
                 new BackupScheduler.Source(
-                        () -> Optional.of(cluster), this::requireLeader, out -> content.writeTo(out)),
+                        () -> Optional.of(new LeaderRecord(cluster, term, node, "nonce", 1, Instant.EPOCH)),
+                        () -> restored,
+                        this::requireLeader,
+                        out -> content.writeTo(out)),
                 clock);
         scheduler.run();
         return scheduler;
@@ -84,6 +89,24 @@ class BackupSchedulerTest {
                 .containsExactly("dkron_c1_s1_20270302T000000Z.backup", "dkron_c1_s1_20270303T000000Z.backup");
         assertThat(folder.resolve(files().get(1))).hasBinaryContent(BACKUP);
         assertThat(scheduler.problem()).isEmpty();
+    }
+
+    @Test
+    void aRestoreIsFollowedByOneBackupAndAnElectionByNone() throws IOException {
+        BackupScheduler scheduler = started("c1", "s1");
+        term++;
+        runAfter(Duration.ofMinutes(1), scheduler);
+        assertThat(files()).hasSize(1);
+
+        restored = Optional.of(clock.instant());
+        term++;
+        for (int second = 0; second < 3; second++) {
+            runAfter(Duration.ofSeconds(1), scheduler);
+        }
+        started("c1", "s1");
+
+        assertThat(files())
+                .containsExactly("dkron_c1_s1_20270301T120000Z.backup", "dkron_c1_s1_20270301T120101Z.backup");
     }
 
     @Test
