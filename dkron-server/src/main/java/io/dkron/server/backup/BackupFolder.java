@@ -22,6 +22,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.time.format.ResolverStyle;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -73,14 +74,31 @@ final class BackupFolder {
     }
 
     /**
+     * Creates a missing folder, unless it was used before: then its disk is probably not mounted, and backups would fill the
+     * disk below. An existing folder keeps its mode, since others may use it.
+     *
+     * @param lastUsed a file on another disk, in which the folder's path is remembered
+     */
+    void prepare(Path lastUsed) throws IOException {
+        byte[] path = folder.toString().getBytes(StandardCharsets.UTF_8);
+        boolean used = Files.exists(lastUsed) && Arrays.equals(Files.readAllBytes(lastUsed), path);
+        if (!Files.isDirectory(folder)) {
+            if (used && Files.notExists(folder)) {
+                throw new IOException("the folder is gone; mount its disk, or create it again");
+            }
+            Files.createDirectories(folder, Platform.files().privateDirectory());
+        }
+        if (!used) {
+            PrivateFiles.write(lastUsed, path);
+        }
+    }
+
+    /**
      * Writes a backup, which gets its final name only after it was forced to disk and read again.
      *
      * @throws BackupException if the content is not a complete backup
      */
     Path write(Instant time, Content content) throws IOException {
-        if (!Files.isDirectory(folder)) { // an existing folder keeps its mode, since others may use it
-            Files.createDirectories(folder, Platform.files().privateDirectory());
-        }
         Path partial = file(time, PARTIAL);
         Path complete = file(time, COMPLETE);
         PrivateFiles.create(partial);
@@ -104,12 +122,12 @@ final class BackupFolder {
         return FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** Deletes all backups but the one just written and the newest others, so that {@code keep} remain. */
-    void rotate(Path written, int keep) throws IOException {
+    /** Deletes the oldest backups beyond {@code keep}. Files from the future neither count nor are deleted. */
+    void rotate(Instant now, int keep) throws IOException {
         List<Path> old = times(COMPLETE).stream()
+                .filter(time -> !time.isAfter(now))
+                .skip(keep)
                 .map(time -> file(time, COMPLETE))
-                .filter(file -> !file.equals(written))
-                .skip(keep - 1L)
                 .toList();
         for (Path file : old) {
             Files.deleteIfExists(file);

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Writes this server's automatic backups. Its only lasting state is the folder: a backup is due if the schedule has fired
+ * Writes this server's automatic backups. It plans by the files in the folder: a backup is due if the schedule has fired
  * or a restore has ended since the newest file, or if there is none. So a server that was down at the scheduled time catches up when it starts,
  * and a restart causes no extra backup. One thread calls {@link #run}; the other methods never wait for the disk.
  */
@@ -46,7 +46,8 @@ public final class BackupScheduler implements Runnable {
             Runnable requireReady,
             BackupFolder.Content content) {}
 
-    record Config(Path folder, String node, BoundSchedule schedule, int keep) {}
+    /** @param lastUsed see {@link BackupFolder#prepare} */
+    record Config(Path folder, Path lastUsed, String node, BoundSchedule schedule, int keep) {}
 
     private final Config config;
     private final Source source;
@@ -80,6 +81,7 @@ public final class BackupScheduler implements Runnable {
                 .map(folder -> new BackupScheduler(
                         new Config(
                                 folder.toAbsolutePath(),
+                                settings.path(Setting.DATA_DIR).orElseThrow().resolve("backup-dir"),
                                 SelfMember.name(settings),
                                 BackupRules.schedule(settings, ZoneId.systemDefault()),
                                 settings.integer(Setting.BACKUP_KEEP)),
@@ -161,16 +163,17 @@ public final class BackupScheduler implements Runnable {
             return;
         }
         delay = WRITING;
+        folder.prepare(config.lastUsed());
         Path file = folder.write(now, source.content());
         LOG.log(Level.INFO, "backup written file={0}", file);
         succeeded(now);
-        failure = rotate(folder, file);
+        failure = rotate(folder, now);
     }
 
     /** A failure here is not retried before the next backup, since each retry would add a file. */
-    private Optional<String> rotate(BackupFolder folder, Path written) {
+    private Optional<String> rotate(BackupFolder folder, Instant now) {
         try {
-            folder.rotate(written, config.keep());
+            folder.rotate(now, config.keep());
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of("old backups in " + config.folder() + " cannot be deleted: " + reason(e));

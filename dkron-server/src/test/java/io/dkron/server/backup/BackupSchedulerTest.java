@@ -48,7 +48,7 @@ class BackupSchedulerTest {
     private BackupScheduler started(String cluster, String node) {
         BoundSchedule daily = BackupRules.schedule(Settings.defaults(), ZoneOffset.UTC);
         BackupScheduler scheduler = new BackupScheduler(
-                new BackupScheduler.Config(folder, node, daily, 2),
+                new BackupScheduler.Config(folder, folder.resolveSibling("last-used"), node, daily, 2),
                 new BackupScheduler.Source(
                         () -> Optional.of(new LeaderRecord(cluster, term, node, "nonce", 1, Instant.EPOCH)),
                         () -> restored,
@@ -232,7 +232,25 @@ class BackupSchedulerTest {
         runAfter(DAY, scheduler);
 
         runAfter(Duration.ofDays(-29), scheduler);
+        runAfter(DAY, scheduler);
 
-        assertThat(files()).hasSize(2).contains("dkron_c1_s1_20270201T120000Z.backup");
+        assertThat(files())
+                .hasSize(4)
+                .startsWith("dkron_c1_s1_20270201T120000Z.backup", "dkron_c1_s1_20270202T120000Z.backup");
+    }
+
+    @Test
+    void aFolderThatHasGoneIsNotCreatedAgain() throws IOException {
+        started("c1", "s1");
+        Files.move(folder, folder.resolveSibling("unmounted"));
+
+        BackupScheduler restarted = started("c1", "s1");
+
+        assertThat(restarted.problem().orElseThrow()).contains("the folder is gone");
+        assertThat(folder).doesNotExist();
+        Files.createDirectory(folder);
+        runAfter(Duration.ofMinutes(5), restarted);
+        assertThat(restarted.problem()).isEmpty();
+        assertThat(files()).hasSize(1);
     }
 }
