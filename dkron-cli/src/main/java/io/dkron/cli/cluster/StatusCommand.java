@@ -44,9 +44,10 @@ public final class StatusCommand extends ApiCommand {
         List<NodeRow> nodes = NodeRow.all(api);
         String leader = Fields.text(cluster, "leader");
         boolean storeUp = Fields.text(cluster, "store_status").equals("ok");
+        String usable = leader.isEmpty() ? ", takes no changes without a leader" : ", available";
         List<List<String>> rows = new ArrayList<>(List.of(
                 row("Leader", leader.isEmpty() ? "none is elected" : leader),
-                row("Store", Fields.text(cluster, "store") + (storeUp ? ", available" : ", unavailable")),
+                row("Store", Fields.text(cluster, "store") + (storeUp ? usable : ", unavailable")),
                 row("Servers", alive(nodes, true) + "; " + redundancy(cluster)),
                 row("Agents", alive(nodes, false)),
                 row("Jobs", jobs(overview)),

@@ -103,7 +103,8 @@ class ClusterCommandsTest extends CommandTest {
     void statusFailsWithoutALeader() {
         cluster("", -1);
 
-        assertThat(dkron("status").ends(1).out()).contains("none is elected", "the majority is lost");
+        assertThat(dkron("status").ends(1).out())
+                .contains("none is elected", "takes no changes", "the majority is lost");
     }
 
     @Test
