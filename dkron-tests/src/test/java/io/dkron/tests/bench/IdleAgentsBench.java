@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
  */
 public final class IdleAgentsBench {
     private static final Duration SAMPLE = Duration.ofSeconds(30);
+    private static final int BATCH = 6;
     private static final Pattern FAILURE = Pattern.compile("member state=failed name=(\\S+)");
 
     private IdleAgentsBench() {}
@@ -38,7 +39,7 @@ public final class IdleAgentsBench {
             if (args.length > 2) {
                 mix(cluster, Path.of(args[2]));
             }
-            cluster.start();
+            start(cluster);
             System.out.println("| gossip connections of an agent: mean, most | its threads: mean, most"
                     + " | % of a core: leader, mean follower, mean agent |\n|---|---|---|");
             measure(cluster, half);
@@ -56,6 +57,17 @@ public final class IdleAgentsBench {
             System.out.println("false failures in all logs: " + (ofLeader + ofOthers) + "; the logs are in " + base);
         }
         System.exit(0); // clients of the JDK keep threads
+    }
+
+    /** In batches, since a hundred JVMs that start at once would starve each other. */
+    private static void start(Cluster cluster) {
+        List<Node> nodes = cluster.nodes();
+        for (int from = 0; from < nodes.size(); from += BATCH) {
+            List<Node> batch = nodes.subList(from, Math.min(from + BATCH, nodes.size()));
+            batch.forEach(Node::launch);
+            batch.forEach(Node::awaitReady);
+        }
+        cluster.awaitWhole();
     }
 
     private static void mix(Cluster cluster, Path distribution) {
