@@ -4,7 +4,9 @@ import static io.dkron.core.engine.PipelineBench.daily;
 import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.store.Batch;
 import io.dkron.core.store.Entry;
 import io.dkron.core.verdict.OutcomeMaintainer;
 import io.dkron.core.verdict.VerdictState;
@@ -12,6 +14,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -115,7 +119,12 @@ class OutcomeMaintainerTest {
     void whatAnOlderVersionLeftOfARunOnSeveralNodesProvesNoSuccess() {
         bench.settings = bench.settings.keeping(3);
         days.runs.save("extract", daily(2), "'tags':{}");
-        store.asPreviousRelease(() -> pipeline.until(3, 9));
+        store.asPreviousRelease(() -> {
+            pipeline.until(3, 9);
+            // Its limit cut through a run.
+            Execution oldest = Collections.min(bench.executions("extract"), Comparator.comparingLong(Execution::group));
+            store.commit(new Batch().delete(bench.layout.keys().execution(oldest.job(), oldest.id())));
+        });
 
         assertThat(bench.executions("extract")).hasSize(3);
         assertImported("extract", 2, 3, "unknown success");

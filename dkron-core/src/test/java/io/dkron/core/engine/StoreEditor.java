@@ -125,7 +125,7 @@ record StoreEditor(Bench bench) {
         return bench.layout.keys();
     }
 
-    private void commit(Batch batch) {
+    void commit(Batch batch) {
         if (!(bench.store.commit(batch) instanceof CommitResult.Committed)) {
             throw new AssertionError("not stored: " + batch);
         }
