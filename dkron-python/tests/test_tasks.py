@@ -4,6 +4,7 @@ import json
 from datetime import datetime, timedelta, timezone
 
 import pytest
+import urllib3
 from support import PATIENCE
 
 import dkron
@@ -48,6 +49,22 @@ def test_tasks_of_a_partition_run_in_order(shared):
     (shared.folder / "part-1.go").touch()
 
     assert [first.wait(PATIENCE), second.wait(PATIENCE)] == [{"value": name} for name in names]
+
+
+def test_a_change_gets_its_whole_timeout_even_without_retries(shared, proxy, monkeypatch):
+    timeouts = []
+    request = urllib3.PoolManager.request
+
+    def recording(pool, method, url, **options):
+        if url.startswith(proxy.url):
+            timeouts.append(options["timeout"].read_timeout)
+        return request(pool, method, url, **options)
+
+    monkeypatch.setattr(urllib3.PoolManager, "request", recording)
+
+    through(proxy, shared, retry_for=0).queue("terminates").schedule(delay="1d")
+
+    assert timeouts == [10]
 
 
 @pytest.mark.parametrize(("count", "size"), [(1001, 1), (30, 50_000)])

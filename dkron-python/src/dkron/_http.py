@@ -83,7 +83,9 @@ class FailoverClient:
         while True:
             for _ in self.servers:
                 try:
-                    timeout = min(REQUEST_TIMEOUT, max(1.0, deadline - time.monotonic()))
+                    timeout = REQUEST_TIMEOUT  # a change that is cut short has an unknown outcome
+                    if method == "GET":
+                        timeout = min(timeout, max(1.0, deadline - time.monotonic()))
                     return self.send(method, path, body, timeout=timeout, headers=headers)
                 except UnavailableError as error:
                     failure = error
