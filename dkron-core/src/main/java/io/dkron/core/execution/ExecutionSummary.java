@@ -65,4 +65,8 @@ public record ExecutionSummary(
     public ExecutionId id() {
         return new ExecutionId(number, node);
     }
+
+    static boolean isRetainedAsRegular(Execution execution) {
+        return execution.runClass().retainedWith() == RunClass.REGULAR;
+    }
 }

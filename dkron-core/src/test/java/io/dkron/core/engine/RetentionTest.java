@@ -8,8 +8,8 @@ import static io.dkron.core.execution.ExecutionState.SUCCESS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.cluster.Member;
-import io.dkron.core.engine.run.RetentionRule;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.RetentionRule;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.job.RetentionLimits;
 import java.time.Duration;

@@ -11,6 +11,7 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderTask;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.ExecutionSummary;
+import io.dkron.core.execution.RetentionRule;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.RetentionLimits;

@@ -1,9 +1,5 @@
-package io.dkron.core.engine.run;
+package io.dkron.core.execution;
 
-import io.dkron.core.execution.Execution;
-import io.dkron.core.execution.ExecutionState;
-import io.dkron.core.execution.ExecutionSummary;
-import io.dkron.core.execution.RunClass;
 import io.dkron.core.job.RetentionLimits;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +19,7 @@ public record RetentionRule(RetentionLimits keep, int defaultLimit) {
     private static final int MAX_EXECUTIONS = 10_000;
 
     /** @param ended oldest first, and those of one group together */
-    List<ExecutionSummary> excess(List<ExecutionSummary> ended) {
+    public List<ExecutionSummary> excess(List<ExecutionSummary> ended) {
         List<ExecutionSummary> excess = new ArrayList<>();
         for (RunClass bucket : RunClass.values()) {
             collect(ended, bucket, excess);
@@ -53,7 +49,7 @@ public record RetentionRule(RetentionLimits keep, int defaultLimit) {
      */
     public OptionalLong oldestWholeRun(List<Execution> stored, long successes) {
         List<Execution> regular = stored.stream()
-                .filter(each -> each.state().settled() && each.runClass().retainedWith() == RunClass.REGULAR)
+                .filter(each -> each.state().settled() && ExecutionSummary.isRetainedAsRegular(each))
                 .sorted(Comparator.comparingLong(Execution::group).reversed())
                 .toList();
         Quota runs = new Quota(keep.runs(), defaultLimit, true);
