@@ -12,6 +12,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -22,7 +23,6 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.time.format.ResolverStyle;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -74,23 +74,40 @@ final class BackupFolder {
     }
 
     /**
-     * Creates a missing folder, unless it was used before: then its disk is probably not mounted, and backups would fill the
-     * disk below. An existing folder keeps its mode, since others may use it.
+     * Creates a missing folder, and checks that a folder that was used before is still on its disk. Without that check,
+     * backups would go to the disk below after an unmount. An existing folder keeps its mode, since others may use it.
      *
-     * @param lastUsed a file on another disk, in which the folder's path is remembered
+     * @param lastUsed a file on another disk, in which the folder's path and mount point are remembered
      */
     void prepare(Path lastUsed) throws IOException {
-        byte[] path = folder.toString().getBytes(StandardCharsets.UTF_8);
-        boolean used = Files.exists(lastUsed) && Arrays.equals(Files.readAllBytes(lastUsed), path);
+        String heading = folder + "\n";
+        String remembered =
+                Files.exists(lastUsed) ? new String(Files.readAllBytes(lastUsed), StandardCharsets.UTF_8) : "";
+        boolean used = remembered.startsWith(heading);
         if (!Files.isDirectory(folder)) {
             if (used && Files.notExists(folder)) {
                 throw new IOException("the folder is gone; mount its disk, or create it again");
             }
             Files.createDirectories(folder, Platform.files().privateDirectory());
         }
-        if (!used) {
-            PrivateFiles.write(lastUsed, path);
+        Path mountPoint = mountPoint();
+        if (used && !mountPoint.startsWith(remembered.substring(heading.length()))) {
+            throw new IOException("the folder is no longer on the disk at " + remembered.substring(heading.length())
+                    + "; mount that disk, or delete " + lastUsed + " to accept the present one");
         }
+        if (!remembered.equals(heading + mountPoint)) {
+            PrivateFiles.write(lastUsed, (heading + mountPoint).getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    /** Identifies the disk by where it is mounted, since device names and numbers can change with a reboot. */
+    private Path mountPoint() throws IOException {
+        Path top = folder.toRealPath();
+        FileStore disk = Files.getFileStore(top);
+        while (top.getParent() != null && Files.getFileStore(top.getParent()).equals(disk)) {
+            top = top.getParent();
+        }
+        return top;
     }
 
     /**

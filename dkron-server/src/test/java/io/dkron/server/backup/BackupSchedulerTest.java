@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -251,6 +252,27 @@ class BackupSchedulerTest {
         Files.createDirectory(folder);
         runAfter(Duration.ofMinutes(5), restarted);
         assertThat(restarted.problem()).isEmpty();
+        assertThat(files()).hasSize(1);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aFolderThatIsNoLongerOnItsDiskGetsNoBackupUntilThatIsAccepted() throws IOException {
+        Path otherDisk = Files.createTempDirectory(Path.of("/dev/shm"), "dkron-backups");
+        Files.createSymbolicLink(folder, otherDisk);
+        BackupScheduler scheduler = started("c1", "s1");
+        Files.delete(otherDisk.resolve("dkron_c1_s1_20270301T120000Z.backup"));
+        Files.delete(otherDisk);
+        Files.delete(folder);
+        Files.createDirectory(folder); // what an unmount leaves of a mount point
+
+        runAfter(DAY, scheduler);
+
+        assertThat(scheduler.problem().orElseThrow()).contains("no longer on the disk at /dev/shm", "last-used");
+        assertThat(files()).isEmpty();
+        Files.delete(folder.resolveSibling("last-used"));
+        runAfter(Duration.ofMinutes(5), scheduler);
+        assertThat(scheduler.problem()).isEmpty();
         assertThat(files()).hasSize(1);
     }
 }
