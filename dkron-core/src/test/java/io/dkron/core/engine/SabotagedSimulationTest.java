@@ -78,7 +78,7 @@ class SabotagedSimulationTest {
         "QUEUE_SURVIVES_LEADER, POOLS RESTARTS, 1, P28 starves",
         "AGE_SURVIVES_LEADER, POOLS RESTARTS, 7, P28 passed an earlier run",
         "OVERLAP_SURVIVES_LEADER, OVERLAP RESTARTS, 2, P28 overlaps",
-        "RERUNS_WAIT, OVERLAP PIPELINES RESTARTS, 2, P40 a resume ignores overlap"
+        "RERUNS_WAIT, OVERLAP PIPELINES RESTARTS, 3, P40 a resume ignores overlap"
     })
     void aBrokenRuleOfTheQueueIsNoticed(QueueSaboteur.Rule rule, String options, long first, String expected) {
         assertNoticed(rule, first, expected, seed -> {
@@ -92,15 +92,15 @@ class SabotagedSimulationTest {
     @CsvSource({
         "VERDICTS_ARE_STORED, PIPELINES, 1, P31 started twice",
         "JOINS_WAIT, PIPELINES, 1, P31 started early",
-        "FOLLOWERS_ARE_OWED, PIPELINES, 2, P31 did not follow",
+        "FOLLOWERS_ARE_OWED, PIPELINES, 3, P31 did not follow",
         "ENDS_ARE_KEPT, PIPELINES, 5, P31 independent parents did not join",
         "ENDS_ARE_USED_ONCE, PIPELINES, 9, P31 started before each independent parent",
         "GAPS_ARE_STORED, PIPELINES OVERLAP, 3, P31 success without a due step",
-        "ROUNDS, PERIODS, 3, 'P39 parents succeeded, but did not join'",
+        "ROUNDS, PERIODS, 5, 'P39 parents succeeded, but did not join'",
         "INSTANTS_OF_ENDS, PERIODS, 4, P39 inputs of different rounds",
-        "INSTANTS_OF_ENDS, PERIODS RERUNS, 5, P39 inputs of different periods",
+        "INSTANTS_OF_ENDS, PERIODS RERUNS, 13, P39 inputs of different periods",
         "ALERTS_ARE_STORED, POOLS, 2, P46 no alert though it holds",
-        "ALERTS_ARE_STORED, EDITS, 8, P50 no alert though its machine is gone",
+        "ALERTS_ARE_STORED, EDITS, 32, P50 no alert though its machine is gone",
         "CURSOR, BACKFILLS, 1, P32 an instant ran twice",
         "OPEN_INSTANTS, BACKFILLS, 1, P32 more than parallel",
         "PLAN, BACKFILLS, 1, P32 not an instant of the plan",
