@@ -2,7 +2,7 @@ package io.dkron.server;
 
 import io.dkron.agent.gossip.Peers;
 import io.dkron.agent.node.LifeCycle;
-import io.dkron.agent.node.NodeWarnings;
+import io.dkron.agent.node.NodeWarningChecker;
 import io.dkron.agent.process.RepeatedTask;
 import io.dkron.core.access.Account;
 import io.dkron.core.config.Setting;
@@ -80,8 +80,8 @@ final class UpkeepComponents {
         repeat(
                 threads,
                 "warnings",
-                NodeWarnings.INTERVAL,
-                new NodeWarnings(parts.settings(), peers, InstantSource.system()));
+                NodeWarningChecker.INTERVAL,
+                new NodeWarningChecker(parts.settings(), peers, InstantSource.system()));
         repeat(threads, "calendars", CalendarChecker.INTERVAL, calendars);
         backups.ifPresent(scheduler -> {
             repeat(threads, "backups", BACKUP_POLL, scheduler);

@@ -3,10 +3,10 @@ package io.dkron.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.agent.gossip.Peer;
-import io.dkron.agent.node.NodeWarnings;
+import io.dkron.agent.node.NodeWarningChecker;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
-import io.dkron.core.warning.Warning;
+import io.dkron.core.warning.ResourceWarning;
 import io.dkron.server.backup.BackupMonitor;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ class BackupMonitorTest {
     private List<String> warningsAfter(Optional<String> current) {
         problem = current;
         monitor.run();
-        return NodeWarnings.of(peers.self()).map(Warning::text).toList();
+        return NodeWarningChecker.of(peers.self()).map(ResourceWarning::text).toList();
     }
 
     @Test

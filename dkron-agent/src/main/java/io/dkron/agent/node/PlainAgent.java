@@ -165,9 +165,9 @@ public final class PlainAgent implements AgentView, AutoCloseable {
     }
 
     private void watchWarnings() {
-        Runnable check = new NodeWarnings(settings, gossip.orElseThrow(), InstantSource.system());
+        Runnable check = new NodeWarningChecker(settings, gossip.orElseThrow(), InstantSource.system());
         Future<?> checks = workers.scheduleWithFixedDelay(
-                new RepeatedTask("warnings", check), 0, NodeWarnings.INTERVAL.toSeconds(), TimeUnit.SECONDS);
+                new RepeatedTask("warnings", check), 0, NodeWarningChecker.INTERVAL.toSeconds(), TimeUnit.SECONDS);
         life.add("warnings", () -> checks.cancel(false));
     }
 

@@ -6,18 +6,20 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.schedule.BoundSchedule;
 import io.dkron.core.schedule.CalendarSchedule;
 import io.dkron.core.schedule.WorkCalendar;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Decides when a {@link Warning} is due, and words it. Pure. A text changes rarely while its cause lasts, since nodes
+ * Decides when a {@link ResourceWarning} is due, and words it. Pure. A text changes rarely while its cause lasts, since nodes
  * send each change to all members.
  */
 public final class WarningRules {
@@ -27,6 +29,7 @@ public final class WarningRules {
     private static final Duration CALENDAR_NOTICE = Duration.ofDays(30);
     private static final Duration TOKEN_NOTICE = Duration.ofDays(14);
     private static final Duration TOKEN_IN_USE = Duration.ofDays(35); // includes a token that is used monthly
+    private static final Comparator<X509Certificate> BY_EXPIRY = Comparator.comparing(X509Certificate::getNotAfter);
 
     private WarningRules() {}
 
@@ -39,6 +42,24 @@ public final class WarningRules {
         }
         long rounded = Math.min(limit, Math.max(1, Long.highestOneBit(freeMib) * 2));
         return Optional.of("the disk of " + folder + " has less than " + rounded + " MiB free");
+    }
+
+    /** A chain ends with the first expiry of any of its certificates. */
+    public static Optional<String> chain(String file, List<X509Certificate> chain, Instant now) {
+        return certificate(file, Collections.min(chain, BY_EXPIRY), now);
+    }
+
+    /** Only the last expiry counts, since an old authority may stay in the file beside its successor. */
+    public static Optional<String> authorities(String file, List<X509Certificate> authorities, Instant now) {
+        return certificate(file, Collections.max(authorities, BY_EXPIRY), now);
+    }
+
+    private static Optional<String> certificate(String file, X509Certificate certificate, Instant now) {
+        return certificate(
+                file,
+                certificate.getNotBefore().toInstant(),
+                certificate.getNotAfter().toInstant(),
+                now);
     }
 
     /** Tools renew a certificate when a third of its time is left, so one that they manage never gets a warning. */

@@ -1,9 +1,9 @@
 package io.dkron.server.backup;
 
 import io.dkron.agent.gossip.Peers;
-import io.dkron.agent.node.NodeWarnings;
+import io.dkron.agent.node.NodeWarningChecker;
 import io.dkron.core.execution.Notification.Moment;
-import io.dkron.core.warning.Warning;
+import io.dkron.core.warning.ResourceWarning;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -38,6 +38,7 @@ public final class BackupMonitor implements Runnable {
             notified = current.isPresent();
             alerts.accept(notified ? Moment.ALERT : Moment.RESOLVED, current.orElse("backups work again"));
         }
-        NodeWarnings.announce(peers, Warning.Kind.BACKUP, current.stream().toList());
+        NodeWarningChecker.announce(
+                peers, ResourceWarning.Kind.BACKUP, current.stream().toList());
     }
 }

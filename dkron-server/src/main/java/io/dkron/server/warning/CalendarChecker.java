@@ -8,7 +8,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.schedule.BoundSchedule;
 import io.dkron.core.schedule.WorkCalendar;
-import io.dkron.core.warning.Warning;
+import io.dkron.core.warning.ResourceWarning;
 import io.dkron.core.warning.WarningRules;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,11 +74,11 @@ public final class CalendarChecker implements Runnable {
     }
 
     /** The warnings of the jobs that the caller may read. */
-    Stream<Warning> visibleTo(Caller caller) {
+    Stream<ResourceWarning> visibleTo(Caller caller) {
         return results.values().stream()
                 .filter(result -> result.text().isPresent() && caller.may(Role.READ, result.job()))
-                .map(result -> new Warning(
-                        Warning.Kind.CALENDAR,
+                .map(result -> new ResourceWarning(
+                        ResourceWarning.Kind.CALENDAR,
                         result.job().name().value(),
                         result.text().orElseThrow()));
     }

@@ -2,11 +2,11 @@ package io.dkron.server.warning;
 
 import io.dkron.agent.gossip.Peer;
 import io.dkron.agent.metrics.MetricSet;
-import io.dkron.agent.node.NodeWarnings;
+import io.dkron.agent.node.NodeWarningChecker;
 import io.dkron.core.access.Account;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
-import io.dkron.core.warning.Warning;
+import io.dkron.core.warning.ResourceWarning;
 import io.dkron.core.warning.WarningRules;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -35,21 +35,23 @@ public final class WarningService {
     }
 
     /** Ordered by kind and subject. Those of nodes name paths, so a role for some jobs does not get them. */
-    public List<Warning> visibleTo(Caller caller) {
-        List<Warning> visible = new ArrayList<>(calendars.visibleTo(caller).toList());
+    public List<ResourceWarning> visibleTo(Caller caller) {
+        List<ResourceWarning> visible =
+                new ArrayList<>(calendars.visibleTo(caller).toList());
         if (caller.mayAlways(Role.READ)) {
             members.get().stream()
                     .filter(peer -> peer.member().alive())
-                    .flatMap(NodeWarnings::of)
+                    .flatMap(NodeWarningChecker::of)
                     .forEach(visible::add);
         }
         if (caller.mayAlways(Role.ADMIN)) {
             for (Account token : tokens.get()) {
                 WarningRules.token(token, clock.instant())
-                        .ifPresent(text -> visible.add(new Warning(Warning.Kind.TOKEN, token.name(), text)));
+                        .ifPresent(text ->
+                                visible.add(new ResourceWarning(ResourceWarning.Kind.TOKEN, token.name(), text)));
             }
         }
-        visible.sort(Comparator.comparing(Warning::kind).thenComparing(Warning::subject));
+        visible.sort(Comparator.comparing(ResourceWarning::kind).thenComparing(ResourceWarning::subject));
         return visible;
     }
 
@@ -59,9 +61,10 @@ public final class WarningService {
      */
     public MetricSet addMetrics(MetricSet out, Caller caller) {
         boolean readsAll = caller.mayAlways(Role.READ);
-        List<Warning> counted = visibleTo(readsAll ? Caller.SYSTEM : caller);
+        List<ResourceWarning> counted = visibleTo(readsAll ? Caller.SYSTEM : caller);
         out.metric(MetricSet.Kind.GAUGE, METRIC, "Warnings of what runs out, in the whole cluster.");
-        for (Warning.Kind kind : readsAll ? List.of(Warning.Kind.values()) : List.of(Warning.Kind.CALENDAR)) {
+        for (ResourceWarning.Kind kind :
+                readsAll ? List.of(ResourceWarning.Kind.values()) : List.of(ResourceWarning.Kind.CALENDAR)) {
             long count =
                     counted.stream().filter(warning -> warning.kind() == kind).count();
             out.sample(METRIC, "kind", kind.text(), count);

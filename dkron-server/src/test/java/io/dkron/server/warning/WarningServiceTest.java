@@ -15,7 +15,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobState;
 import io.dkron.core.schedule.DayRules;
 import io.dkron.core.schedule.WorkCalendar;
-import io.dkron.core.warning.Warning;
+import io.dkron.core.warning.ResourceWarning;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -73,10 +73,14 @@ class WarningServiceTest {
     @Test
     void eachCallerSeesOnlyWhatTheyMayRead() {
         assertThat(service.visibleTo(Caller.SYSTEM))
-                .extracting(Warning::subject)
+                .extracting(ResourceWarning::subject)
                 .containsExactly("s2", "ci", "payroll", "shop-a");
-        assertThat(service.visibleTo(READER)).extracting(Warning::subject).containsExactly("s2", "payroll", "shop-a");
-        assertThat(service.visibleTo(LIMITED)).extracting(Warning::subject).containsExactly("shop-a");
+        assertThat(service.visibleTo(READER))
+                .extracting(ResourceWarning::subject)
+                .containsExactly("s2", "payroll", "shop-a");
+        assertThat(service.visibleTo(LIMITED))
+                .extracting(ResourceWarning::subject)
+                .containsExactly("shop-a");
     }
 
     @Test

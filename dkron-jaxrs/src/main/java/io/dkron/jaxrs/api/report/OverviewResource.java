@@ -15,7 +15,7 @@ import io.dkron.core.json.JsonOut;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.store.StoreException;
-import io.dkron.core.warning.Warning;
+import io.dkron.core.warning.ResourceWarning;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.api.job.SituationRenderer;
@@ -149,9 +149,9 @@ public class OverviewResource {
     }
 
     /** The limit is for each kind, so that the full disks of many agents do not hide a token. */
-    private static void warnings(JsonOut json, List<Warning> all) {
+    private static void warnings(JsonOut json, List<ResourceWarning> all) {
         json.startObject().number("total", all.size()).name("items").startArray();
-        for (Warning.Kind kind : Warning.Kind.values()) {
+        for (ResourceWarning.Kind kind : ResourceWarning.Kind.values()) {
             all.stream()
                     .filter(warning -> warning.kind() == kind)
                     .limit(MAX_WARNINGS_PER_KIND)

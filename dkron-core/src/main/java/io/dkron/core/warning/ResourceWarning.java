@@ -9,7 +9,7 @@ import java.util.Locale;
  * @param subject the name of the node, token or job, depending on the kind
  * @param text what runs out, and when
  */
-public record Warning(Kind kind, String subject, String text) {
+public record ResourceWarning(Kind kind, String subject, String text) {
     /** What runs out. Its text is part of the API, the metrics and gossip. */
     public enum Kind {
         BACKUP,

@@ -7,7 +7,7 @@ import io.dkron.agent.pem.Pem;
 import io.dkron.core.config.HttpCertificate;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
-import io.dkron.core.warning.Warning;
+import io.dkron.core.warning.ResourceWarning;
 import io.dkron.core.warning.WarningRules;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -18,8 +18,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,10 +28,10 @@ import java.util.stream.Stream;
  * Checks this node's disks and certificates, and announces its warnings as gossip attributes. So every server knows the
  * warnings of all nodes without asking them, also without a leader. Older versions pass the attributes on unread.
  */
-public final class NodeWarnings implements Runnable {
+public final class NodeWarningChecker implements Runnable {
     public static final Duration INTERVAL = Duration.ofSeconds(30);
 
-    private static final Logger LOG = System.getLogger(NodeWarnings.class.getName());
+    private static final Logger LOG = System.getLogger(NodeWarningChecker.class.getName());
     private static final int MAX_TEXT = 500;
     private static final int MAX_PER_KIND = 4;
 
@@ -41,23 +39,23 @@ public final class NodeWarnings implements Runnable {
     private final Peers peers;
     private final InstantSource clock;
 
-    public NodeWarnings(Settings settings, Peers peers, InstantSource clock) {
+    public NodeWarningChecker(Settings settings, Peers peers, InstantSource clock) {
         this.settings = settings;
         this.peers = peers;
         this.clock = clock;
     }
 
     /** The warnings that a node has announced. */
-    public static Stream<Warning> of(Peer peer) {
-        return Warning.Kind.OF_NODES.stream()
+    public static Stream<ResourceWarning> of(Peer peer) {
+        return ResourceWarning.Kind.OF_NODES.stream()
                 .flatMap(kind -> peer.attribute(attribute(kind)).stream()
                         .flatMap(String::lines)
                         .limit(MAX_PER_KIND)
-                        .map(text -> new Warning(kind, peer.member().name(), text)));
+                        .map(text -> new ResourceWarning(kind, peer.member().name(), text)));
     }
 
     /** Replaces this node's warnings of one kind, and logs a change. Call it after gossip has started. */
-    public static void announce(Peers peers, Warning.Kind kind, List<String> texts) {
+    public static void announce(Peers peers, ResourceWarning.Kind kind, List<String> texts) {
         List<String> lines = texts.stream()
                 .map(text -> VisibleText.of(text.substring(0, Math.min(text.length(), MAX_TEXT))))
                 .toList();
@@ -77,14 +75,14 @@ public final class NodeWarnings implements Runnable {
         }
     }
 
-    private static String attribute(Warning.Kind kind) {
+    private static String attribute(ResourceWarning.Kind kind) {
         return "warning-" + kind.text();
     }
 
     @Override
     public void run() {
-        announce(peers, Warning.Kind.CERTIFICATE, certificates());
-        announce(peers, Warning.Kind.DISK, disks());
+        announce(peers, ResourceWarning.Kind.CERTIFICATE, certificates());
+        announce(peers, ResourceWarning.Kind.DISK, disks());
     }
 
     private List<String> disks() {
@@ -127,14 +125,9 @@ public final class NodeWarnings implements Runnable {
             if (key.isPresent() && !Pem.belong(all.get(0), Pem.key(key.get()))) {
                 return Optional.of(name + " does not match its key, so the old certificate stays in use");
             }
-            // A chain ends with its first expiry. An old authority may stay in the file beside its successor.
-            Comparator<X509Certificate> byExpiry = Comparator.comparing(X509Certificate::getNotAfter);
-            X509Certificate deciding = Collections.min(all, key.isPresent() ? byExpiry : byExpiry.reversed());
-            return WarningRules.certificate(
-                    name,
-                    deciding.getNotBefore().toInstant(),
-                    deciding.getNotAfter().toInstant(),
-                    clock.instant());
+            return key.isPresent()
+                    ? WarningRules.chain(name, all, clock.instant())
+                    : WarningRules.authorities(name, all, clock.instant());
         } catch (IOException | GeneralSecurityException e) {
             return Optional.of(name + " cannot be checked: " + e.getMessage());
         }

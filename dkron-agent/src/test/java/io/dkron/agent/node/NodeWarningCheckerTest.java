@@ -6,7 +6,7 @@ import io.dkron.agent.gossip.FakePeers;
 import io.dkron.agent.gossip.Peer;
 import io.dkron.agent.pem.Pem;
 import io.dkron.core.config.Settings;
-import io.dkron.core.warning.Warning;
+import io.dkron.core.warning.ResourceWarning;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,21 +18,21 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class NodeWarningsTest {
+class NodeWarningCheckerTest {
     private static final Path TLS = Path.of("src/test/resources/tls");
 
     private final FakePeers peers = new FakePeers("a1", false);
 
     /** Without those of the disk, which depend on the machine. */
-    private List<Warning> check(String key, Instant now) {
+    private List<ResourceWarning> check(String key, Instant now) {
         Map<String, String> given = Map.of(
                 "dkron.cert-file", TLS.resolve("node.pem").toString(),
                 "dkron.key-file", TLS.resolve(key).toString());
         Settings settings =
                 Settings.from(name -> Optional.ofNullable(given.get(name))).orThrow();
-        new NodeWarnings(settings, peers, InstantSource.fixed(now)).run();
-        return NodeWarnings.of(peers.self())
-                .filter(warning -> warning.kind() != Warning.Kind.DISK)
+        new NodeWarningChecker(settings, peers, InstantSource.fixed(now)).run();
+        return NodeWarningChecker.of(peers.self())
+                .filter(warning -> warning.kind() != ResourceWarning.Kind.DISK)
                 .toList();
     }
 
@@ -42,8 +42,8 @@ class NodeWarningsTest {
                 Pem.certificates(TLS.resolve("node.pem")).get(0).getNotAfter().toInstant();
 
         assertThat(check("node.key", expires.minus(Duration.ofDays(1))))
-                .containsExactly(new Warning(
-                        Warning.Kind.CERTIFICATE,
+                .containsExactly(new ResourceWarning(
+                        ResourceWarning.Kind.CERTIFICATE,
                         "a1",
                         "the certificate in cert-file " + TLS.resolve("node.pem") + " expires at " + expires));
         assertThat(check("node.key", expires.minus(Duration.ofDays(31)))).isEmpty();
@@ -65,13 +65,13 @@ class NodeWarningsTest {
     @Test
     void anUnchangedWarningIsNotSentAgain() {
         List<Peer> sent = new ArrayList<>();
-        NodeWarnings.announce(peers, Warning.Kind.BACKUP, List.of("two\nlines"));
+        NodeWarningChecker.announce(peers, ResourceWarning.Kind.BACKUP, List.of("two\nlines"));
         peers.onChange(() -> sent.add(peers.self()));
         sent.clear();
 
-        NodeWarnings.announce(peers, Warning.Kind.BACKUP, List.of("two\nlines"));
+        NodeWarningChecker.announce(peers, ResourceWarning.Kind.BACKUP, List.of("two\nlines"));
 
         assertThat(sent).isEmpty();
-        assertThat(NodeWarnings.of(peers.self())).hasSize(1);
+        assertThat(NodeWarningChecker.of(peers.self())).hasSize(1);
     }
 }
