@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * The directory below the data directory where Liberty keeps its caches and its log. The caches recognise changed files
- * by their modification time, which is the same in all our builds, so they are deleted whenever the build changes. They
+ * by their modification time, which is the same in all our builds, so they are deleted whenever the build changes, and after a crash. They
  * are replaced by the caches that {@code dkron optimize} created in the distribution, if those belong to this build.
  */
 final class LibertyOutput {
@@ -24,6 +24,9 @@ final class LibertyOutput {
     private static final String BUILD = "build.id";
     /** Contains the caches. The rest is logs and locks. */
     private static final Path KNOWN = Path.of("dkron", "workarea");
+
+    /** Left by a crash. Liberty would discard its caches, which may be half written, and build them anew. */
+    private static final Path RUNNING = KNOWN.resolve(".sRunning");
 
     /** With less, Liberty may write its caches in part, and then hangs as it starts. */
     private static final long MIN_FREE_BYTES = 8L << 20;
@@ -64,6 +67,12 @@ final class LibertyOutput {
             PrivateFiles.folder(output);
             takePrepared(cache, build, output);
             Files.writeString(stamp, build);
+        } else if (Files.exists(output.resolve(RUNNING))) {
+            Path discarded = output.resolve("workarea.discarded"); // half of them without the marker would be used
+            delete(discarded);
+            Files.move(output.resolve(KNOWN), discarded);
+            delete(discarded);
+            takePrepared(cache, build, output);
         }
         return output;
     }
@@ -75,19 +84,21 @@ final class LibertyOutput {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(cache, "*.runtime")) {
             for (Path each : all) {
                 if (Files.readString(each.resolve(BUILD)).equals(build)) {
-                    copy(each.resolve(KNOWN), output.resolve(KNOWN));
+                    Path partial = output.resolve("workarea.partial"); // a crash must not leave half of them in use
+                    delete(partial);
+                    copy(each.resolve(KNOWN), partial);
+                    Files.createDirectories(output.resolve(KNOWN).getParent());
+                    Files.move(partial, output.resolve(KNOWN));
                     return;
                 }
             }
         } catch (IOException | DirectoryIteratorException | UncheckedIOException e) {
             // They may have been replaced meanwhile. The start takes a second longer without them.
             LOG.log(Level.DEBUG, "prepared caches not used cache=" + cache, e);
-            delete(output.resolve(KNOWN));
         }
     }
 
     private static void copy(Path from, Path to) throws IOException {
-        Files.createDirectories(to.getParent());
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : (Iterable<Path>) files::iterator) {
                 Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);

@@ -87,6 +87,27 @@ class LibertyOutputTest {
     }
 
     @Test
+    void aCrashReplacesTheCachesAndKeepsTheLogs() throws IOException {
+        prepare("one");
+        Files.writeString(prepared(), "half written");
+        Path marker = Files.createFile(folder.resolve("data/liberty/dkron/workarea/.sRunning"));
+        Path log = Files.writeString(folder.resolve("data/liberty/dkron/messages.log"), "last words");
+
+        assertThat(prepared()).hasContent("one");
+        assertThat(marker).doesNotExist();
+        assertThat(log).hasContent("last words");
+    }
+
+    @Test
+    void aCrashWithoutPreparedCachesLeavesNone() throws IOException {
+        Files.createDirectories(prepared().getParent());
+        Files.writeString(prepared(), "half written");
+        Files.createFile(folder.resolve("data/liberty/dkron/workarea/.sRunning"));
+
+        assertThat(prepared()).doesNotExist();
+    }
+
+    @Test
     void whatIsBrokenIsLeftOut() throws IOException {
         Files.createDirectories(cache.resolve("broken.runtime"));
         assertThat(prepared()).doesNotExist();
