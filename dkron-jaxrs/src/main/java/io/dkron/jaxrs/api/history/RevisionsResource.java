@@ -127,7 +127,7 @@ public class RevisionsResource {
         JobJson.Parsed parsed = Warnings.strict(
                 call,
                 JobJson.parse(JobJson.write(then, List.of(), Profile.V4), JobJson.Reading.of(Profile.V4, jobs::exists)),
-                Offers.of(cluster, settings));
+                () -> Offers.of(cluster, settings));
         JobService.SaveMode mode = new JobService.SaveMode(false, call.query().flag("dry_run"));
         Optional<Job> before = pipelines.beforeSave(call, then.name());
         return Failures.answered(

@@ -392,7 +392,7 @@ public class JobsResource {
     }
 
     private JobJson.Parsed accepted(Call call, JobJson.Parsed parsed) {
-        return Warnings.strict(call, parsed, Offers.of(cluster, settings));
+        return Warnings.strict(call, parsed, () -> Offers.of(cluster, settings));
     }
 
     private static void requireName(String path, JobJson.Parsed parsed) {

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Warnings about a valid job, each with the field that it concerns. Stateless. */
 public final class Warnings {
@@ -55,8 +56,8 @@ public final class Warnings {
     }
 
     /** Refuses a job with slips if the client asked for that with {@code ?strict}. */
-    public static JobJson.Parsed strict(Call call, JobJson.Parsed parsed, Offers offers) {
-        List<JobWarning> slips = call.query().flag("strict") ? slips(parsed, offers) : List.of();
+    public static JobJson.Parsed strict(Call call, JobJson.Parsed parsed, Supplier<Offers> offers) {
+        List<JobWarning> slips = call.query().flag("strict") ? slips(parsed, offers.get()) : List.of();
         if (!slips.isEmpty()) {
             throw new InvalidInputException(
                     slips.stream().map(JobWarning::problem).toList());
