@@ -117,7 +117,7 @@ public final class DkronCommand implements Callable<Integer> {
             return USAGE_ERROR;
         }
         String[] arguments = withNestedHelp(typed);
-        CommandLine line = line(Surroundings.here(), namedBy(arguments));
+        CommandLine line = lineFor(Surroundings.here(), arguments);
         line.setOut(new StandardOutput(
                 new FileOutputStream(FileDescriptor.out), Platform.outputCharset(Terminal::isAttached)));
         boolean agent = arguments.length > 0 && arguments[0].equals("agent");
@@ -141,16 +141,24 @@ public final class DkronCommand implements Callable<Integer> {
 
     /** All commands, in the given surroundings. */
     public static CommandLine line(Surroundings surroundings) {
-        return line(surroundings, SUBCOMMANDS.keySet());
+        return lineFor(surroundings);
     }
 
-    private static CommandLine line(Surroundings surroundings, Set<String> names) {
+    /** Only the commands that these arguments can need. */
+    static CommandLine lineFor(Surroundings surroundings, String... arguments) {
+        Set<String> names = namedBy(arguments);
+        String second = names.size() == 1 && arguments.length > 1 ? arguments[1] : "";
         Commands factory = new Commands(surroundings);
         CommandLine line = new CommandLine(new DkronCommand(), factory);
         SUBCOMMANDS.forEach((name, command) -> {
             if (names.contains(name)) {
                 line.addSubcommand(
-                        name, command == AgentCommand.class ? AgentCommand.line() : new CommandLine(command, factory));
+                        name,
+                        switch (name) {
+                            case "agent" -> AgentCommand.line();
+                            case "job" -> JobCommand.line(factory, second);
+                            default -> new CommandLine(command, factory);
+                        });
             }
         });
         line.setExpandAtFiles(false);

@@ -2,10 +2,12 @@ package io.dkron.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.cli.job.Surroundings;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -46,6 +48,22 @@ class DkronCommandTest {
     void helpReachesTheCommandOfAGroup() {
         assertThat(run(DkronCommand.withNestedHelp("help", "job", "logs"))).isZero();
         assertThat(out.toString()).contains("dkron job logs", "--tail");
+    }
+
+    @Test
+    void onlyTheNamedJobCommandIsBuiltAndAllForAnyOtherWord() {
+        assertThat(jobCommands("job", "list", "--json")).containsExactly("list");
+        assertThat(jobCommands("job", "lst")).contains("list", "logs", "delete");
+        assertThat(jobCommands("job", "--help", "list")).isEqualTo(jobCommands("job"));
+        assertThat(jobCommands("help", "list")).isEqualTo(jobCommands("job"));
+    }
+
+    private static Set<String> jobCommands(String... arguments) {
+        return DkronCommand.lineFor(Surroundings.here(), arguments)
+                .getSubcommands()
+                .get("job")
+                .getSubcommands()
+                .keySet();
     }
 
     @Test
