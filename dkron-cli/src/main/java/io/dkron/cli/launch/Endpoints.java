@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The addresses of HTTP, as variables for server.xml. */
 final class Endpoints implements AutoCloseable {
@@ -58,6 +59,13 @@ final class Endpoints implements AutoCloseable {
     /** The URL of the API, without a slash at the end. */
     String url() {
         return (secure ? "https://" : "http://") + shown;
+    }
+
+    /** The URL under which this process reaches its own API; empty with HTTPS. */
+    Optional<String> localUrl() {
+        boolean everywhere = variables.get("dkron.http.host").equals("*");
+        HostPort local = everywhere ? new HostPort("127.0.0.1", shown.port()) : shown;
+        return secure ? Optional.empty() : Optional.of("http://" + local);
     }
 
     /** Serves HTTPS in place of HTTP. @param more variables for that */

@@ -12,12 +12,15 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.logging.Level;
@@ -107,6 +110,8 @@ final class ServerProcess {
                 if (Boolean.getBoolean("dkron.train")) {
                     Training.run(endpoints.url(), training);
                     end.complete(0);
+                } else {
+                    warmUp(endpoints);
                 }
             }
             int code = stop(liberty, end.get());
@@ -122,6 +127,20 @@ final class ServerProcess {
             console.error(String.valueOf(e.getMessage()));
             return 1;
         }
+    }
+
+    /** Uses a thread of its own, so that a slow request cannot delay a stop. */
+    private void warmUp(Endpoints endpoints) {
+        List<Runnable> tasks = new ArrayList<>(WarmUp.tasks(endpoints.localUrl()));
+        tasks.add(MemoryTrimmer::trim);
+        IdleTaskRunner runner = new IdleTaskRunner(
+                () -> ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO), time -> {
+                    LockSupport.parkNanos(time.toNanos());
+                    return !end.isDone();
+                });
+        Thread thread = new Thread(() -> runner.run(tasks), "dkron-warm-up");
+        thread.setDaemon(true);
+        thread.start();
     }
 
     private int stop(EmbeddedLiberty liberty, int asked) throws Exception {

@@ -1,11 +1,7 @@
 package io.dkron.cli.launch;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -37,30 +33,13 @@ final class Training {
      * @param more further work, done while the job {@code train} exists
      */
     static void run(String url, Consumer<String> more) {
-        ask(url + "/v1/jobs", "POST", JOB);
-        ask(url + "/v1/jobs/train/run", "POST", "");
-        PATHS.forEach(path -> ask(url + path, "GET", ""));
+        LocalClient server = new LocalClient(url);
+        WarmUp.tasks(Optional.of(url)).forEach(Runnable::run);
+        server.send("POST", "/v1/jobs", JOB);
+        server.send("POST", "/v1/jobs/train/run", "");
+        PATHS.forEach(path -> server.send("GET", path, ""));
         more.accept(url);
-        ask(url + "/v1/jobs/train", "DELETE", "");
-    }
-
-    private static void ask(String url, String method, String body) {
-        try {
-            HttpURLConnection connection =
-                    (HttpURLConnection) URI.create(url).toURL().openConnection();
-            connection.setRequestMethod(method);
-            connection.setReadTimeout(15_000);
-            if (!body.isEmpty()) {
-                connection.setDoOutput(true);
-                connection.setRequestProperty("Content-Type", "application/json");
-                connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
-            }
-            try (InputStream in = connection.getInputStream()) {
-                in.readAllBytes();
-            }
-        } catch (IOException e) {
-            System.getLogger(Training.class.getName())
-                    .log(System.Logger.Level.DEBUG, "training request failed url=" + url, e);
-        }
+        server.send("DELETE", "/v1/jobs/train", "");
+        MemoryTrimmer.trim();
     }
 }
