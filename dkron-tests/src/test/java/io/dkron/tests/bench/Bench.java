@@ -326,8 +326,8 @@ public final class Bench {
                 try (Wire wire = new Wire(server)) {
                     if (wire.send("GET", "/v1/jobs", "").status() == 200) {
                         out.line(String.format(
-                                "start to first answer: %.2f s, resident %d MB",
-                                (System.nanoTime() - before) / 1e9, Memory.resident(process.pid())));
+                                "start to first answer: %.2f s, PSS %d MB",
+                                (System.nanoTime() - before) / 1e9, Memory.pss(process.pid())));
                         return;
                     }
                 } catch (IOException e) {

@@ -226,7 +226,7 @@ public final class ClusterBench {
                 }
             }
             for (Node server : cluster.servers()) {
-                line("resident of %s with 42,000 jobs: %d MB", server, resident(server.pid()));
+                line("PSS of %s with 42,000 jobs: %d MB", server, Memory.pss(server.pid()));
             }
         }
     }
@@ -309,11 +309,11 @@ public final class ClusterBench {
         for (int i = 0; i < before.size(); i++) {
             Node node = cluster.nodes().get(i);
             line(
-                    "%s: %s %.1f %% of a core, resident %d MB, data %d kB",
+                    "%s: %s %.1f %% of a core, PSS %d MB, data %d kB",
                     when,
                     node,
                     (jiffies(node.pid()) - before.get(i)) * 1.0 / seconds,
-                    resident(node.pid()),
+                    Memory.pss(node.pid()),
                     size(node.data()) / 1024);
         }
     }
@@ -328,14 +328,6 @@ public final class ClusterBench {
         String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
         return Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
-    }
-
-    private static long resident(long pid) throws IOException {
-        return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
-                .filter(l -> l.startsWith("VmRSS:"))
-                .mapToLong(l -> Long.parseLong(l.replaceAll("\\D+", "")) / 1024)
-                .findFirst()
-                .orElse(0);
     }
 
     /** Bytes of a directory's files; one that goes meanwhile counts nothing. */

@@ -101,7 +101,7 @@ public final class CompareBench {
             long before = System.nanoTime();
             start(command);
             note("start until it leads, s", (System.nanoTime() - before) / 1e9);
-            note("resident memory after the start, MB", (double) Memory.resident(process.pid()));
+            note("PSS after the start, MB", (double) Memory.pss(process.pid()));
             idle(process.pid());
             for (Row row : rows()) {
                 row.measure();
@@ -115,7 +115,7 @@ public final class CompareBench {
             for (Row row : rows()) {
                 row.measure();
             }
-            note("resident memory after the round, MB", (double) Memory.resident(process.pid()));
+            note("PSS after the round, MB", (double) Memory.pss(process.pid()));
             deleteJobsOfRows();
             idle(process.pid());
         } finally {

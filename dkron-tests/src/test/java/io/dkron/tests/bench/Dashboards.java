@@ -186,21 +186,13 @@ public final class Dashboards {
             TimeUnit.NANOSECONDS.sleep(Math.min(LOOK_EACH.toNanos(), Math.max(1, until - System.nanoTime())));
             if (server.alive()) {
                 vitals.add(Vitals.of(server.pid()));
-                line("holds %s, resident %s", vitals.get(vitals.size() - 1), resident());
+                line("holds %s, PSS %d MB", vitals.get(vitals.size() - 1), Memory.pss(server.pid()));
             }
         }
         for (CompletableFuture<Void> each : all) {
             each.get(2, TimeUnit.MINUTES);
         }
         return told(vitals);
-    }
-
-    private String resident() throws IOException {
-        return Files.readAllLines(Path.of("/proc/" + server.pid() + "/status")).stream()
-                .filter(l -> l.startsWith("VmRSS"))
-                .findFirst()
-                .map(l -> l.replaceAll("\\s+", " "))
-                .orElse("unknown");
     }
 
     private void watch(Page page, long until) {

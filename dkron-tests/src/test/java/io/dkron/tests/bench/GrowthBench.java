@@ -26,7 +26,7 @@ final class GrowthBench {
 
     static void run(Path base) throws InterruptedException {
         System.out.println(
-                "| jobs | heap in use | resident | first page | save | firing late | failover | restart |\n|---|---|---|---|---|---|---|---|");
+                "| jobs | heap in use | PSS | first page | save | firing late | failover | restart |\n|---|---|---|---|---|---|---|---|");
         try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty()).start()) {
             int stored = 0;
             for (int jobs : new int[] {1_000, 10_000, 100_000}) {
@@ -45,7 +45,7 @@ final class GrowthBench {
                 "| %,d | %d MB | %d MB | %.1f ms | %.1f ms | %.0f ms |",
                 jobs,
                 Vitals.of(leader.pid()).heap() >> 20,
-                Memory.resident(leader.pid()),
+                Memory.pss(leader.pid()),
                 median(
                         leader,
                         (wire, n) -> wire.send("GET", "/v1/jobs?_start=0&_end=20", "")

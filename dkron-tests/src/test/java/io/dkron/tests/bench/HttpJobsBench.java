@@ -151,12 +151,12 @@ final class HttpJobsBench {
                 answers.add((System.nanoTime() - before) / 1e6);
                 Clock.sleepUntil(Instant.now().plusMillis(200));
             }
-            memory.add(Memory.resident(leader.pid()));
+            memory.add(Memory.pss(leader.pid()));
         }
         Samples all = new Samples(answers);
         System.out.printf(
                 Locale.ROOT,
-                "a job is read in p50 %.1f, p99 %.0f ms; the leader's memory after each fifth of the time: %s MB%n",
+                "a job is read in p50 %.1f, p99 %.0f ms; the leader's PSS after each fifth of the time: %s MB%n",
                 all.median(),
                 all.quantile(0.99),
                 memory);

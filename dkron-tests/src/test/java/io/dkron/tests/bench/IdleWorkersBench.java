@@ -31,7 +31,7 @@ public final class IdleWorkersBench {
         int count = args.length > 0 ? Integer.parseInt(args[0]) : 1_000;
         try (Cluster cluster = Cluster.of(Files.createTempDirectory("dkron-bench"), 1, 0, Optional.empty())) {
             Node server = cluster.start().leader();
-            System.out.println("| idle workers | heap in use | resident | of a core |\n|---|---|---|---|");
+            System.out.println("| idle workers | heap in use | PSS | of a core |\n|---|---|---|---|");
             measure(server, 0);
             CountDownLatch registered = new CountDownLatch(count);
             List<Thread> workers = IntStream.range(0, count)
@@ -56,13 +56,13 @@ public final class IdleWorkersBench {
         double before = ProcessorTime.of(List.of(server.pid()));
         Clock.sleepUntil(Instant.now().plus(MEASURED));
         double share = (ProcessorTime.of(List.of(server.pid())) - before) * 100 / MEASURED.toSeconds();
-        long resident = Memory.resident(server.pid());
+        long pss = Memory.pss(server.pid());
         System.out.printf(
                 Locale.ROOT,
                 "| %,d | %d MB | %d MB | %.1f %% |%n",
                 workers,
                 Vitals.of(server.pid()).heap() >> 20,
-                resident,
+                pss,
                 share);
     }
 
