@@ -3,13 +3,16 @@ package io.dkron.tests.bench;
 import io.dkron.tests.bench.CompareOptions.Group;
 import io.dkron.tests.bench.CompareOptions.Subject;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -21,6 +24,9 @@ import java.util.stream.Stream;
  * <p>The groups of rows share starts and waits. The first start serves the idle load, the first requests and the
  * command. The start after a kill serves the first cold load, and the last cold start serves the warm round. Every start
  * is followed by a wait until the server is quiet.
+ *
+ * <p>The <i>floor</i> is Liberty with a trivial EAR, which shows how much of a cost is the application server's. It has
+ * only the rows of starts and idle load.
  */
 public final class CompareBench {
     private static final Duration QUIET_MINUTE = Duration.ofMinutes(1);
@@ -61,15 +67,42 @@ public final class CompareBench {
             return;
         }
         ComparisonTable table = new ComparisonTable(options.names());
+        Set<Group> floorGroups = EnumSet.of(Group.START, Group.IDLE);
+        floorGroups.retainAll(options.groups());
+        Path floorDirectory = Files.createTempDirectory("dkron-floor");
         try {
+            Optional<Subject> floor = Optional.empty();
+            if (options.floor().isPresent() && !floorGroups.isEmpty()) {
+                floor = Optional.of(buildFloor(options.floor().get(), floorDirectory.resolve("dkron")));
+            }
             for (int round = 0; round < options.rounds(); round++) {
                 for (Subject subject : options.subjects()) {
                     new CompareBench(subject, options.groups(), options.restartEach(), table).measure();
                 }
+                if (floor.isPresent()) {
+                    new CompareBench(floor.get(), floorGroups, false, table).measure();
+                }
             }
         } finally {
             table.print(); // also after a failure, for what was measured before it
+            delete(floorDirectory);
         }
+    }
+
+    private static Subject buildFloor(URI url, Path home) throws IOException, InterruptedException {
+        Process build = new ProcessBuilder(
+                        System.getProperty("dkron.floor.build"),
+                        System.getProperty("dkron.home"),
+                        home.toString(),
+                        url.toString())
+                .inheritIO()
+                .start();
+        if (!build.waitFor(5, TimeUnit.MINUTES) || build.exitValue() != 0) {
+            build.descendants().forEach(ProcessHandle::destroyForcibly);
+            build.destroyForcibly();
+            throw new IllegalStateException("the floor was not built; see the messages above");
+        }
+        return new Subject(CompareOptions.FLOOR, url, "'" + home + "/bin/dkron' agent --server");
     }
 
     private void measure() throws IOException, InterruptedException {

@@ -5,16 +5,20 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The command line of {@link CompareBench}.
  *
+ * @param floor the address for the floor, if it is to be measured
  * @param restartEach whether each cold load gets a restart, instead of each kind of load
  */
-record CompareOptions(List<Subject> subjects, Set<Group> groups, int rounds, boolean restartEach) {
+record CompareOptions(List<Subject> subjects, Optional<URI> floor, Set<Group> groups, int rounds, boolean restartEach) {
+    static final String FLOOR = "floor";
     static final String USAGE = "usage: compare [--only=start,idle,first,command,cold,warm] [--rounds=N]"
-            + " [--restart-each] [NAME=]URL COMMAND [[NAME=]URL COMMAND]...";
+            + " [--restart-each] [--floor=URL] [NAME=]URL COMMAND [[NAME=]URL COMMAND]...";
 
     /** Rows that are chosen together. */
     enum Group {
@@ -39,6 +43,7 @@ record CompareOptions(List<Subject> subjects, Set<Group> groups, int rounds, boo
     static CompareOptions parse(String[] args) {
         List<Subject> subjects = new ArrayList<>();
         Set<Group> groups = EnumSet.allOf(Group.class);
+        Optional<URI> floor = Optional.empty();
         int rounds = 1;
         boolean restartEach = false;
         for (int i = 0; i < args.length; i++) {
@@ -48,6 +53,8 @@ record CompareOptions(List<Subject> subjects, Set<Group> groups, int rounds, boo
                 groups = groups(value);
             } else if (arg.matches("--rounds=[1-9]\\d{0,3}")) {
                 rounds = Integer.parseInt(value);
+            } else if (arg.startsWith("--floor=")) {
+                floor = Optional.of(url(value));
             } else if (arg.equals("--restart-each")) {
                 restartEach = true;
             } else if (arg.startsWith("-")) {
@@ -63,7 +70,7 @@ record CompareOptions(List<Subject> subjects, Set<Group> groups, int rounds, boo
         if (subjects.isEmpty()) {
             throw new IllegalArgumentException("no server is given");
         }
-        CompareOptions options = new CompareOptions(subjects, groups, rounds, restartEach);
+        CompareOptions options = new CompareOptions(subjects, floor, groups, rounds, restartEach);
         if (Set.copyOf(options.names()).size() < options.names().size()) {
             throw new IllegalArgumentException("each server needs a name of its own: " + options.names());
         }
@@ -72,7 +79,9 @@ record CompareOptions(List<Subject> subjects, Set<Group> groups, int rounds, boo
 
     /** The names of the table's columns. */
     List<String> names() {
-        return subjects.stream().map(Subject::name).toList();
+        return Stream.concat(
+                        subjects.stream().map(Subject::name), floor.stream().map(url -> FLOOR))
+                .toList();
     }
 
     private static Set<Group> groups(String names) {
