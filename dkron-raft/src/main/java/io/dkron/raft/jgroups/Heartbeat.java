@@ -29,6 +29,8 @@ import org.jgroups.util.MessageBatch;
  *
  * <p>A process that was suspended or got no processor time must not take this for silence of the others. After such a
  * gap all timeouts start again.
+ *
+ * <p>The thread sleeps while the view has no other member, and sends a heartbeat as soon as one arrives.
  */
 public final class Heartbeat extends Protocol {
     /** Time between two heartbeats. */
@@ -47,7 +49,7 @@ public final class Heartbeat extends Protocol {
         /** A heartbeat of another server arrived. */
         void heard(Address from, ServerStatus status);
 
-        /** Called after each {@link #INTERVAL}. */
+        /** Called after each {@link #INTERVAL} while the view has another member. */
         void turn();
     }
 
@@ -65,6 +67,7 @@ public final class Heartbeat extends Protocol {
     private final Map<Address, Heard> heard = new ConcurrentHashMap<>();
     private final Map<Address, Long> seen = new ConcurrentHashMap<>();
     private final NavigableMap<Long, Long> sent = new TreeMap<>();
+    private final Object viewChanged = new Object();
     private volatile List<Address> members = List.of();
     private volatile Thread thread;
     private long number;
@@ -183,6 +186,17 @@ public final class Heartbeat extends Protocol {
         seen.keySet().retainAll(members);
         long now = System.nanoTime();
         members.stream().filter(member -> !before.contains(member)).forEach(member -> seen.put(member, now));
+        synchronized (viewChanged) {
+            viewChanged.notifyAll();
+        }
+    }
+
+    private void awaitOtherMember() throws InterruptedException {
+        synchronized (viewChanged) {
+            while (members.size() < 2) {
+                viewChanged.wait();
+            }
+        }
     }
 
     private void run() {
@@ -190,6 +204,7 @@ public final class Heartbeat extends Protocol {
         while (thread == Thread.currentThread()) {
             try {
                 Thread.sleep(INTERVAL.toMillis());
+                awaitOtherMember();
             } catch (InterruptedException e) {
                 return; // the channel is closing
             }
