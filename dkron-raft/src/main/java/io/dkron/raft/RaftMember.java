@@ -161,6 +161,9 @@ final class RaftMember implements AutoCloseable {
         if (!told.equals(bind)) {
             tcp.told(told, settings.port());
         }
+        if (parts.members().equals(List.of(parts.raftId()))) {
+            tcp.holdTimersUntilFirstSend();
+        }
         List<Protocol> stack = new ArrayList<>();
         stack.add(tcp);
         stack.addAll(parts.encryption());

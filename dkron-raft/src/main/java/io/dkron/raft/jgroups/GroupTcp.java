@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.SocketTimeoutException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jgroups.Address;
@@ -25,6 +26,8 @@ public final class GroupTcp extends TCP {
 
     private final LongSupplier nanoTime;
     private final Map<Address, Long> failedAt = new ConcurrentHashMap<>();
+    private final CountDownLatch firstSend = new CountDownLatch(1);
+    private boolean holdsTimers;
 
     /** Bound to exactly that address and port. */
     public GroupTcp(InetAddress bind, int port) {
@@ -48,8 +51,41 @@ public final class GroupTcp extends TCP {
         return this;
     }
 
+    /**
+     * Runs no timer of the channel until the first message is sent to another server. Before that, there is nothing to
+     * retransmit or to acknowledge. This server does not search for others meanwhile, so use this only if it is the only
+     * member. A server that wants to join searches for this one, and the response starts the timers for good.
+     *
+     * <p>Call this before the channel connects.
+     */
+    public void holdTimersUntilFirstSend() {
+        holdsTimers = true;
+    }
+
+    @Override
+    public void start() throws Exception {
+        super.start();
+        if (holdsTimers) {
+            // A task that is declared as non-blocking runs on the timer's only thread, so all other tasks wait for it.
+            var unused = timer.schedule(this::awaitFirstSend, 1, TimeUnit.MILLISECONDS, /* can_block= */ false);
+        }
+    }
+
+    private void awaitFirstSend() {
+        try {
+            firstSend.await();
+        } catch (InterruptedException e) { // the channel is closing
+            Thread.currentThread().interrupt();
+        }
+    }
+
     @Override
     public void send(Address dest, byte[] data, int offset, int length) throws Exception {
+        if (firstSend.getCount() > 0) {
+            time_service
+                    .run(); // a timer updates this cached time; with an old one, new connections would count as idle
+            firstSend.countDown();
+        }
         if (srv != null && dest != null && !srv.connectionEstablishedTo(dest)) {
             connect(dest, data, offset, length);
         } else {
