@@ -152,8 +152,7 @@ final class Maintenance {
         if (bytes <= MIN_LOG_LIMIT) {
             return;
         }
-        boolean isAlone = member.members().size() == 1 && member.present().size() <= 1;
-        if (!isAlone && bytes <= Math.min(MAX_LOG_LIMIT, store.liveSize() / 2)) {
+        if (!member.isAlone() && bytes <= Math.min(MAX_LOG_LIMIT, store.liveSize() / 2)) {
             return;
         }
         Optional<SnapshotReference> mark = member.mark();

@@ -261,6 +261,11 @@ final class RaftMember implements AutoCloseable {
         return members().contains(parts.raftId());
     }
 
+    /** Whether the group has one member, and no other server is in the channel. */
+    boolean isAlone() {
+        return members().size() == 1 && view().size() <= 1;
+    }
+
     /** Whether it stepped down since no majority answered, and no leader is known since then. */
     boolean gaveUp() {
         return raft.gaveUp();

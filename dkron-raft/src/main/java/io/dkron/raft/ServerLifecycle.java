@@ -307,8 +307,11 @@ final class ServerLifecycle {
             serverState.member(Optional.empty());
             return;
         }
-        now.wake();
-        maintenance.orElseThrow().observe();
+        boolean leadsAlone = now.leads() && now.isAlone(); // then no election or change of members can be due
+        if (!leadsAlone) {
+            now.wake();
+            maintenance.orElseThrow().observe();
+        }
         if (now.leads() || now.leader().isPresent()) {
             runningMarker.leaderKnown();
         }
@@ -317,7 +320,9 @@ final class ServerLifecycle {
             notifier.tell(new Role.Follower(now.leader()));
         } else if (now.ready()) {
             notifier.tell(new Role.Leader(now.term()));
-            maintenance.orElseThrow().lead(now);
+            if (!leadsAlone) {
+                maintenance.orElseThrow().lead(now);
+            }
         }
         rememberAddresses(now);
         LocalStore store = serverState.machine().orElseThrow().store();

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 public final class RaftMachine {
     private static final int MAX_WAITING = 10_000;
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long ALONE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long ALONE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final Optional<Event> DONE = Optional.empty();
 

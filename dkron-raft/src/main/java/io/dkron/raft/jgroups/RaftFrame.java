@@ -26,7 +26,7 @@ import org.jgroups.util.MessageBatch;
  * and the one thread that empties it. None of its rules for replication is used.
  */
 abstract class RaftFrame extends RAFT {
-    private static final long IDLE_MILLIS = 1_000;
+    private static final long IDLE_MILLIS = 10_000;
 
     private volatile LongSupplier clock = System::nanoTime;
     private volatile long wakeAt;
