@@ -82,8 +82,8 @@ public final class GroupTcp extends TCP {
     @Override
     public void send(Address dest, byte[] data, int offset, int length) throws Exception {
         if (firstSend.getCount() > 0) {
-            time_service
-                    .run(); // a timer updates this cached time; with an old one, new connections would count as idle
+            // A timer updates this cached time. With an old one, new connections would count as idle.
+            time_service.run();
             firstSend.countDown();
         }
         if (srv != null && dest != null && !srv.connectionEstablishedTo(dest)) {
