@@ -4,6 +4,7 @@ import com.ibm.wsspi.kernel.embeddable.Server;
 import com.ibm.wsspi.kernel.embeddable.ServerBuilder;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -15,6 +16,8 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import javax.management.JMException;
+import javax.management.ObjectName;
 
 /**
  * Starts Liberty with the floor's EAR. It has the name of Dkron's main class, so that Dkron's own launcher starts it, with
@@ -62,7 +65,20 @@ public final class Main {
             System.exit(train(server, url));
         }
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server)));
+        trimMemory();
         new CountDownLatch(1).await();
+    }
+
+    /** As Dkron does once it is idle. The pause keeps this work out of the time until the first response. */
+    private static void trimMemory() throws InterruptedException {
+        Thread.sleep(3_000);
+        System.gc();
+        try {
+            ObjectName commands = new ObjectName("com.sun.management:type=DiagnosticCommand");
+            ManagementFactory.getPlatformMBeanServer().invoke(commands, "systemTrimNativeHeap", null, null);
+        } catch (JMException e) {
+            System.err.println("the native heap was not trimmed: " + e);
+        }
     }
 
     /** Loads the classes that requests need. Returns the exit code. */
