@@ -13,9 +13,13 @@ import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.worker.WorkerRequest.Kind;
+import io.dkron.core.worker.WorkerRunId;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WorkerRefillTest {
     private static final String JOB = "shop-mail";
     private static final String MAIL = "{'name':'mail'}";
+    private static final int SLOTS = 400; // their results fill several batches
 
     private final Bench bench = Bench.led();
     private final WorkerBench a = new WorkerBench(bench, "a");
@@ -128,6 +133,101 @@ class WorkerRefillTest {
     @ValueSource(strings = {"'refill':501", "'refill':-1", "'refill':'1'", "'refill':1,'token':'a/b/c/d/e'"})
     void aWrongRefillIsRefused(String fields) {
         assertThatThrownBy(() -> a.send(Kind.REPORT, "{" + fields + "}")).isInstanceOf(InvalidInputException.class);
+    }
+
+    @Test
+    void tasksThatStartAfterALargeReportAreWrittenOnceAsClaimed() {
+        String report = reportOfTasks();
+        bench.effects.clear();
+
+        Request refill = a.send(Kind.REPORT, report);
+
+        assertThat(granted(body(bench.answer(refill)))).hasSize(SLOTS);
+        // The end of a batch can fall between a start and its claim.
+        assertThat(bench.all(Effect.Publish.class).stream()
+                        .flatMap(stored -> stored.executions().stream())
+                        .filter(execution -> WorkerClaim.of(execution).isEmpty()))
+                .hasSizeLessThanOrEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void p34_aCopyOfAnOpenRefillGetsAllThatItsTokenEverClaims(boolean nextLeader) {
+        String report = reportOfTasks();
+        Request original = halfServed(report);
+        if (nextLeader) {
+            bench.restart(Reason.NO_LEADER);
+            bench.releaseCommits();
+        }
+
+        Request copy = a.send(Kind.REPORT, report);
+        bench.releaseCommits();
+
+        List<String> granted = granted(body(bench.answer(copy)));
+        assertThat(granted).hasSizeBetween(1, SLOTS - 1).containsExactlyInAnyOrderElementsOf(claimedAndRunning());
+        assertThat(bench.answers(original)).map(answer -> granted(body(answer))).allMatch(granted::equals);
+    }
+
+    @Test
+    void anOpenRefillClaimsNothingMoreAfterHalfASecond() {
+        Request refill = halfServed(reportOfTasks());
+
+        bench.pass(Duration.ofMillis(500));
+        bench.releaseCommits();
+
+        assertThat(granted(body(bench.answer(refill)))).hasSizeBetween(1, SLOTS - 1);
+    }
+
+    @Test
+    void aRunThatIsNoTaskEndsTheWaitForMoreTasks() {
+        Request refill = halfServed(reportOfTasks());
+
+        bench.step(new Event.Run(bench.now, bench.request(), new JobName("shop-sms"), false));
+        bench.releaseCommits();
+
+        assertThat(granted(body(bench.answer(refill))))
+                .hasSizeLessThan(SLOTS)
+                .anyMatch(id -> id.startsWith("shop-sms/"));
+    }
+
+    /** Fills the worker's slots with tasks, with as many more due. Returns a report of their ends, with a refill. */
+    private String reportOfTasks() {
+        a.send(
+                Kind.REGISTER,
+                "{'version':'1','tasks':true,'jobs':[{'name':'sms'},{'name':'mail','tasks':{'parallel':" + SLOTS
+                        + "}}]}");
+        String[] tasks = IntStream.range(0, 2 * SLOTS)
+                .mapToObj(n -> "'key':'k" + n + "'")
+                .toArray(String[]::new);
+        bench.step(
+                new Event.ChangeTasks(bench.now, bench.request(), new JobName(JOB), TaskFixture.adding(false, tasks)));
+        List<String> ends = new ArrayList<>();
+        while (ends.size() < SLOTS) {
+            List<String> offers = a.offers(a.poll(SLOTS));
+            assertThat(a.claim("take", offers.toArray(String[]::new))).isNotEmpty();
+            offers.forEach(id -> ends.add("{'id':'" + id + "','state':'success'}"));
+        }
+        return "{'token':'" + firstToken() + "','refill':" + SLOTS + ",'reports':[" + String.join(",", ends) + "]}";
+    }
+
+    /** Sends the report, and lets the store commit until the first claims of its refill are stored. */
+    private Request halfServed(String report) {
+        List<String> reported = claimedAndRunning();
+        bench.holdCommits = true;
+        Request refill = a.send(Kind.REPORT, report);
+        while (reported.containsAll(claimedAndRunning())) {
+            bench.commit(bench.held.remove(0));
+        }
+        assertThat(bench.answers(refill)).isEmpty();
+        return refill;
+    }
+
+    private List<String> claimedAndRunning() {
+        return bench.executions(JOB).stream()
+                .filter(execution ->
+                        !execution.state().ended() && WorkerClaim.of(execution).isPresent())
+                .map(WorkerRunId::of)
+                .toList();
     }
 
     /** Leaves this many more runs unclaimed, and the worker without an open poll or offer. */

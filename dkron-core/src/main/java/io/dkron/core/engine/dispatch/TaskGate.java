@@ -2,6 +2,7 @@ package io.dkron.core.engine.dispatch;
 
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.job.JobName;
 import java.time.Instant;
 
 /** Withdraws the attempts of tasks that no worker has claimed, once they may not begin. Their tasks are scheduled again. */
@@ -15,4 +16,7 @@ public interface TaskGate {
      * @param hasWorker whether it is on offer, or a worker has a slot for it
      */
     boolean review(JobEntry entry, Execution unclaimed, boolean hasWorker, Instant now);
+
+    /** Whether more tasks of the job may start as soon as the store has finished a commit or a read. */
+    boolean waitsForStore(JobName job, Instant now);
 }

@@ -79,6 +79,7 @@ final class Leadership {
                                 parts.chains.joinHolds(),
                                 parts.chains,
                                 parts.backfills, // after all fresh runs
+                                parts.workers.refills(),
                                 parts.tasks,
                                 parts.periods,
                                 parts.workers,

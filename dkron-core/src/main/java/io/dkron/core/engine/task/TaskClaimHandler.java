@@ -5,6 +5,7 @@ import io.dkron.core.engine.run.ExecutionCanceller;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
 import io.dkron.core.job.TaskPolicy;
 import io.dkron.core.task.Task;
 import java.time.Duration;
@@ -43,6 +44,13 @@ record TaskClaimHandler(TaskLedger ledger, TaskDispatcher dispatcher, ExecutionC
             return withdraw(entry, unclaimed, "no worker has a free slot", now);
         }
         return true;
+    }
+
+    @Override
+    public boolean waitsForStore(JobName job, Instant now) {
+        return ledger.find(job)
+                .filter(tasks -> dispatcher.agenda.isImminent(tasks, now))
+                .isPresent();
     }
 
     /** It goes on in the place of a lost attempt (protocol P45). */

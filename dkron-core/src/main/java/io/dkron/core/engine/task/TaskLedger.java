@@ -6,6 +6,7 @@ import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.job.JobName;
 import io.dkron.core.task.PartitionTurn;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskIndexEntry;
@@ -89,6 +90,10 @@ final class TaskLedger {
 
     Optional<JobTasks> find(JobEntry entry) {
         return Optional.ofNullable(byUid.get(entry.state().uid()));
+    }
+
+    Optional<JobTasks> find(JobName job) {
+        return jobs.find(job).flatMap(this::find);
     }
 
     /** Nothing is stored before the first change. */

@@ -32,10 +32,8 @@ import io.dkron.core.worker.WorkerRequest;
 import io.dkron.core.worker.WorkerRunId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.function.Function;
 
 /** Constructs the parts that serve workers, and takes requests and the passing of time to them. */
@@ -58,12 +56,8 @@ public final class WorkerCoordinator implements LeaderTask, RunListener {
     private final DeadRunHandler deadRuns;
     private final ApplicationViewer viewer;
     private final RunAdmission admission;
-    private final Queue<PendingRefill> pendingRefills = new ArrayDeque<>();
     private boolean counting;
     private boolean jobDeleted; // since the last second, and it was an application's
-
-    /** A report whose response waits until the runs that its results let start are recorded. */
-    private record PendingRefill(Event.Work event, WorkerCall.Refill call, List<String> done) {}
 
     public WorkerCoordinator(
             LeaderContext context,
@@ -91,9 +85,14 @@ public final class WorkerCoordinator implements LeaderTask, RunListener {
                 applications, orphans, timers, writes, context.settings().lostAfter());
         claims = new ClaimHandler(applications, jobs, writes, runs.results(), admission, tasks);
         reports = new ReportHandler(applications, runs.reports(), orphans, writes);
-        refills = new RefillHandler(context, applications, claims, refilling);
+        refills = new RefillHandler(context, applications, claims, writes, tasks, refilling);
         deadRuns = new DeadRunHandler(context, applications, jobs, writes, runs.results(), tasks);
         viewer = new ApplicationViewer(applications, deployments, declarer, jobs);
+    }
+
+    /** Must come before the part that starts tasks, so that each start is followed by its claim. */
+    public LeaderTask refills() {
+        return refills;
     }
 
     /** Takes over the stored applications. Their workers register again. */
@@ -203,19 +202,12 @@ public final class WorkerCoordinator implements LeaderTask, RunListener {
     private void report(Event.Work event, WorkerCall.Report call, Instant now) {
         List<String> done = reports.report(event.work().app(), event.work().worker(), call, now);
         if (call.refill().isPresent()) {
-            pendingRefills.add(new PendingRefill(event, call.refill().get(), done));
+            refills.refill(event, call.refill().get(), done, now);
         } else if (done.isEmpty()) {
             reply(event, new WorkerReply.Reported(done));
         } else {
             replyConfirmed(event, new WorkerReply.Reported(done));
         }
-    }
-
-    private void refill(PendingRefill pending, Instant now) {
-        WorkerRequest request = pending.event().work();
-        replyConfirmed(
-                pending.event(), refills.refill(request.app(), request.worker(), pending.call(), pending.done(), now));
-        writes.endStep();
     }
 
     private void leave(Application app, String id, Instant now) {
@@ -227,6 +219,7 @@ public final class WorkerCoordinator implements LeaderTask, RunListener {
 
     private void remove(Application app, Worker worker) {
         offers.endPoll(app, worker);
+        refills.close(worker);
         app.remove(worker);
         app.clearOrphans(worker.id);
         if (app.deployment(worker.deployment.digest()).isEmpty()) {
@@ -259,7 +252,7 @@ public final class WorkerCoordinator implements LeaderTask, RunListener {
     /** Comes after the tasks that start runs, so that all runs of one event share the answers to the polls. */
     @Override
     public boolean advance(Instant now) {
-        if (applications.all().isEmpty() && pendingRefills.isEmpty() && !jobDeleted) {
+        if (applications.all().isEmpty() && !jobDeleted) {
             return false;
         }
         if (!applications.cancelled.isEmpty()) {
@@ -272,10 +265,7 @@ public final class WorkerCoordinator implements LeaderTask, RunListener {
 
             return true;
         }
-        if (!pendingRefills.isEmpty()) {
-            refill(pendingRefills.remove(), now);
-            return true;
-        }
+        refills.closeFinished(now);
         applications.changed.forEach(app -> offers.offer(app, now));
         applications.changed.clear();
         writes.endStep();
