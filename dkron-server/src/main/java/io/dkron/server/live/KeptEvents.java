@@ -4,6 +4,7 @@ import io.dkron.core.job.JobName;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -18,6 +19,7 @@ final class KeptEvents {
     private static final class Place {
         private final StringBuilder text = new StringBuilder(ROOM);
         private String longText = ""; // in place of the text, if that has no room for it
+        private Supplier<String> lazyText; // in place of both, or null
         private long term;
         private long n;
         private LiveEvent.Type type;
@@ -39,19 +41,26 @@ final class KeptEvents {
         void empty() {
             text.setLength(0);
             longText = "";
+            lazyText = null;
             read = null;
         }
 
         int length() {
-            return text.length() + longText.length();
+            return lazyText != null ? ROOM : text.length() + longText.length();
         }
 
         LiveEvent event() {
             if (read == null) {
-                String data = longText.isEmpty() ? text.toString() : longText;
-                read = new LiveEvent(new EventId(term, n), type, Optional.ofNullable(job), data);
+                read = new LiveEvent(new EventId(term, n), type, Optional.ofNullable(job), data());
             }
             return read;
+        }
+
+        private String data() {
+            if (lazyText != null) {
+                return lazyText.get();
+            }
+            return longText.isEmpty() ? text.toString() : longText;
         }
     }
 
@@ -65,6 +74,13 @@ final class KeptEvents {
         place.set(event);
         places.addLast(place);
         characters += place.length();
+    }
+
+    /** Adds an event whose text is rendered when it is first read. It counts as {@link #ROOM} characters. */
+    void addLazily(EventId id, LiveEvent.Draft draft) {
+        add(new LiveEvent(id, draft.type(), Optional.of(draft.job()), ""));
+        places.getLast().lazyText = draft.data();
+        characters += ROOM;
     }
 
     /**
@@ -94,8 +110,8 @@ final class KeptEvents {
         return characters;
     }
 
-    /** The events, oldest first; to be consumed before the next change. */
-    Stream<LiveEvent> stream() {
-        return places.stream().map(Place::event);
+    /** The events from this {@link EventId#n} on, oldest first; to be consumed before the next change. */
+    Stream<LiveEvent> from(long n) {
+        return places.stream().filter(place -> place.n >= n).map(Place::event);
     }
 }

@@ -3,6 +3,7 @@ package io.dkron.server.live;
 import io.dkron.core.job.JobName;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * An event for watchers.
@@ -59,8 +60,17 @@ public record LiveEvent(EventId id, Type type, Optional<JobName> job, String dat
         Objects.requireNonNull(data, "data");
     }
 
-    /** An event of a commit that has no id yet. */
-    public record Draft(Type type, JobName job, String data) {
+    /**
+     * An event of a commit that has no id yet.
+     *
+     * @param lazy whether the hub may keep {@code data} uncalled until a watcher needs it. It must then be small, and return
+     *     the same at any time and on any thread
+     */
+    public record Draft(Type type, JobName job, Supplier<String> data, boolean lazy) {
+        public Draft(Type type, JobName job, String data) {
+            this(type, job, () -> data, false);
+        }
+
         public Draft {
             Objects.requireNonNull(type, "type");
             Objects.requireNonNull(job, "job");

@@ -52,7 +52,16 @@ public final class LiveHub {
         long place = 0;
         for (LiveEvent.Draft draft : drafts) {
             newest = EventId.of(term, sequence, ++place);
-            append(new LiveEvent(newest, draft.type(), Optional.of(draft.job()), draft.data()));
+            if (draft.lazy() && watchers.isEmpty()) {
+                ring.addLazily(newest, draft);
+                dropOldest();
+            } else {
+                append(new LiveEvent(
+                        newest,
+                        draft.type(),
+                        Optional.of(draft.job()),
+                        draft.data().get()));
+            }
         }
         if (drafts.isEmpty()) {
             newest = EventId.of(term, sequence, 0);
@@ -119,12 +128,16 @@ public final class LiveHub {
 
     private void append(LiveEvent event) {
         ring.add(event);
-        while (ring.size() > KEPT || ring.characters() > KEPT_TEXT && ring.size() > 1) {
-            floor = ring.removeOldest();
-        }
+        dropOldest();
         for (EventSubscription watcher : watchers) {
             watcher.forget(floor);
             watcher.offer(event);
+        }
+    }
+
+    private void dropOldest() {
+        while (ring.size() > KEPT || ring.characters() > KEPT_TEXT && ring.size() > 1) {
+            floor = ring.removeOldest();
         }
     }
 
@@ -133,9 +146,7 @@ public final class LiveHub {
             watcher.offer(reset(newest));
         } else {
             // The subscription leaves out known events, and resets itself if the rest does not fit into its buffer.
-            ring.stream()
-                    .filter(e -> e.type().ofCommit() || e.id().n() >= after.n())
-                    .forEach(watcher::offer);
+            ring.from(after.n()).forEach(watcher::offer);
             cluster.map(c -> new LiveEvent(newest.n() < after.n() ? after : newest, c.type(), c.job(), c.data()))
                     .ifPresent(watcher::offer);
         }

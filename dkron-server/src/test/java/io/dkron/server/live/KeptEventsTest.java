@@ -33,7 +33,7 @@ class KeptEventsTest {
                 kept.add(event);
                 expected.add(event);
             }
-            assertThat(kept.stream().toList()).isEqualTo(expected.stream().toList());
+            assertThat(kept.from(0).toList()).isEqualTo(expected.stream().toList());
             assertThat(kept.size()).isEqualTo(expected.size());
             assertThat(kept.characters())
                     .isEqualTo(

@@ -3,10 +3,12 @@ package io.dkron.server.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.job.JobName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -143,6 +145,36 @@ class LiveHubTest {
     }
 
     @Test
+    void aLazyEventIsRenderedOnceAndOnlyForAWatcherThatNeedsIt() {
+        List<String> rendered = new ArrayList<>();
+        publishLazily("a", rendered);
+        publishLazily("b", rendered);
+        EventId seen = hub.newest();
+        publishLazily("c", rendered);
+        assertThat(rendered).isEmpty();
+
+        EventSubscription first = watch(Optional.of(seen));
+        EventSubscription second = watch(Optional.of(seen));
+        publishLazily("d", rendered);
+
+        assertThat(first.drain()).isEqualTo(second.drain()).map(LiveEvent::data).containsExactly("c", "d");
+        assertThat(rendered).doesNotContain("a").doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aLazyEventTakesThePlaceOfTheOldestAndLeavesNothingInIt() {
+        EventId beforeAll = hub.newest();
+        for (int i = 0; i <= LiveHub.KEPT; i++) {
+            publishLazily("a", new ArrayList<>());
+        }
+        EventId seen = hub.newest();
+        publish("b", "text");
+
+        assertThat(watch(Optional.of(beforeAll)).drain()).map(LiveEvent::type).containsExactly(LiveEvent.Type.RESET);
+        assertThat(watch(Optional.of(seen)).drain()).map(LiveEvent::data).containsExactly("text");
+    }
+
+    @Test
     void aClosedWatcherIsForgotten() {
         EventSubscription watcher = watch(Optional.empty());
         watcher.close();
@@ -161,6 +193,15 @@ class LiveHubTest {
 
     private EventSubscription watch(Optional<EventId> after) {
         return hub.subscribe(EventFilter.ALL, after, woken::incrementAndGet).orElseThrow();
+    }
+
+    private void publishLazily(String job, List<String> rendered) {
+        Supplier<String> data = () -> {
+            rendered.add(job);
+            return job;
+        };
+        hub.publish(
+                7, ++sequence, List.of(new LiveEvent.Draft(LiveEvent.Type.EXECUTION, new JobName(job), data, true)));
     }
 
     private void publish(String job, String text) {

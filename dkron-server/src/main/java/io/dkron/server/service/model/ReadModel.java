@@ -52,6 +52,9 @@ import java.util.stream.Stream;
 public final class ReadModel implements BatchListener {
     private static final Logger LOG = System.getLogger(ReadModel.class.getName());
 
+    /** An event that is not rendered yet keeps its execution in memory, so those of larger records are rendered at once. */
+    private static final int MAX_LAZY_BYTES = 1_024;
+
     private final JobCatalog catalog = new JobCatalog();
     private final UnendedExecutions unended = new UnendedExecutions();
     private final UnendedExecutions lost = new UnendedExecutions(); // they have a result, but keep their slots
@@ -208,7 +211,7 @@ public final class ReadModel implements BatchListener {
                         && e.state().ended()
                         && (fresh.contains(e) || unended(e.job(), e.id()).isPresent()))
                 .toList();
-        change.executions().forEach(e -> execution(e, events));
+        change.executions().forEach(e -> execution(e, batch, events));
         count(results);
         change.jobs().forEach(read -> keep(read.job().name(), read.job().state().live()));
         change.jobs().forEach(read -> lookAgain(read.job().name()));
@@ -431,7 +434,7 @@ public final class ReadModel implements BatchListener {
         return execution.id().number() > last;
     }
 
-    private void execution(Execution execution, List<LiveEvent.Draft> events) {
+    private void execution(Execution execution, Batch batch, List<LiveEvent.Draft> events) {
         if (execution.state().ended()) {
             ended(execution.job(), execution.id());
         }
@@ -440,7 +443,12 @@ public final class ReadModel implements BatchListener {
         } else {
             lost.remove(execution.job(), execution.id());
         }
-        events.add(new LiveEvent.Draft(LiveEvent.Type.EXECUTION, execution.job(), parts.text.execution(execution)));
+        boolean small = batch.writes()
+                .getOrDefault(parts.layout.keys().execution(execution.job(), execution.id()), Optional.empty())
+                .filter(stored -> stored.length <= MAX_LAZY_BYTES)
+                .isPresent();
+        events.add(new LiveEvent.Draft(
+                LiveEvent.Type.EXECUTION, execution.job(), () -> parts.text.execution(execution), small));
     }
 
     /**

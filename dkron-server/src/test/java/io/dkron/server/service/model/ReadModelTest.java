@@ -35,6 +35,7 @@ import io.dkron.server.live.OutputHub;
 import io.dkron.server.metrics.ServerMetrics;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +55,7 @@ class ReadModelTest {
     private final MemoryStore store = new MemoryStore();
     private final Node leader = new Node(true);
     private final Node follower = new Node(false);
+    private final List<Execution> rendered = new ArrayList<>();
     private long sequence;
 
     @BeforeEach
@@ -75,6 +77,20 @@ class ReadModelTest {
         assertThat(leader.model.running()).isEqualTo(1);
         apply(jobs(job()), ended());
         assertThat(leader.model.unended()).isEmpty();
+    }
+
+    @Test
+    void theEventOfAnExecutionIsRenderedWhenItIsReadUnlessItsRecordIsLarge() {
+        EventId seen = leader.live.newest();
+        Execution large =
+                ended().with().output(OutputTail.whole(new byte[2_000])).build();
+        apply(jobs(job(ID)), running());
+        apply(jobs(job()), large);
+        assertThat(rendered).containsOnly(large);
+
+        leader.watch(Optional.of(seen));
+
+        assertThat(rendered).endsWith(running());
     }
 
     @Test
@@ -303,7 +319,7 @@ class ReadModelTest {
     }
 
     /** Nobody reads it here. */
-    private static final class NoText implements ReadModel.EventText {
+    private final class NoText implements ReadModel.EventText {
         @Override
         public String alert(JobName job, Alert alert) {
             return "";
@@ -326,6 +342,7 @@ class ReadModelTest {
 
         @Override
         public String execution(Execution execution) {
+            rendered.add(execution);
             return "{}";
         }
     }
