@@ -68,7 +68,7 @@ final class RecordWindow {
 
         boolean isKnown() {
             return records.keySet().containsAll(wanted)
-                    && prefixes.keySet().stream().allMatch(prefix -> has(prefix, 1));
+                    && (prefixes.isEmpty() || prefixes.keySet().stream().allMatch(prefix -> has(prefix, 1)));
         }
     }
 

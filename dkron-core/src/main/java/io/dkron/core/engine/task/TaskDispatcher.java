@@ -25,14 +25,12 @@ import io.dkron.core.task.TaskState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Starts the due tasks of each job in their order, within its limits and one at a time in each partition (protocol P42). */
 final class TaskDispatcher {
@@ -116,8 +114,10 @@ final class TaskDispatcher {
     }
 
     private void watchAge(JobTasks tasks, JobEntry entry, Optional<Instant> firstDue, Instant now) {
-        Optional<Instant> oldest = Stream.concat(firstDue.stream(), prefetcher.oldestBlocked(tasks, entry).stream())
-                .min(Comparator.naturalOrder());
+        Optional<Instant> oldest = prefetcher
+                .oldestBlocked(tasks, entry)
+                .filter(blocked -> blocked.isBefore(firstDue.orElse(Instant.MAX)))
+                .or(() -> firstDue);
         reporter.oldestDue(entry, oldest, now).ifPresent(next -> agenda.by(tasks, next));
     }
 
