@@ -265,9 +265,9 @@ public final class JobEntry {
         return all;
     }
 
-    /** Every execution of a group of which something runs, waits or is lost. */
+    /** Every execution of a group of which something runs, waits or is lost. A view: do not keep it. */
     public List<ExecutionId> live() {
-        return List.copyOf(live);
+        return Collections.unmodifiableList(live);
     }
 
     /** All its executions; complete only once the {@link #kept} ones are known. */
