@@ -2,10 +2,10 @@ package io.dkron.core.task;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The record of a task's key. A large payload is a record of its own, so that a change of state writes little.
@@ -184,10 +184,13 @@ public record Task(
 
     /** The sequences of the payload records that it still needs. */
     public Set<Long> payloads() {
-        return withPayload().stream()
-                .filter(Work::hasPayloadRecord)
-                .map(Work::sequence)
-                .collect(Collectors.toSet());
+        Set<Long> sequences = new HashSet<>();
+        for (Work each : withPayload()) {
+            if (each.hasPayloadRecord()) {
+                sequences.add(each.sequence());
+            }
+        }
+        return sequences;
     }
 
     /** The size of the payloads that it still needs. */

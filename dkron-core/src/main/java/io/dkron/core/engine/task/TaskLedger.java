@@ -190,9 +190,11 @@ final class TaskLedger {
                 && old.epoch() < tasks.totals.epoch()) {
             leavePartition(tasks, TaskIndexEntry.of(old.inEpoch(tasks.totals.epoch()))); // see keepTurn
         }
-        old.payloads().stream()
-                .filter(sequence -> !after.payloads().contains(sequence))
-                .forEach(sequence -> window.delete(StoredKinds.TASK_PAYLOADS, tasks.names.payload(sequence)));
+        for (long sequence : old.payloads()) {
+            if (!after.payloads().contains(sequence)) {
+                window.delete(StoredKinds.TASK_PAYLOADS, tasks.names.payload(sequence));
+            }
+        }
     }
 
     /** Sets a due task aside until it is its turn. The caller removes its entry by due time. */
