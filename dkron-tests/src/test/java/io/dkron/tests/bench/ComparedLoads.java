@@ -168,7 +168,7 @@ final class ComparedLoads {
         Path stamps = Files.createTempFile(directory, "stamps", "");
         send(8, jobs, (wire, n) -> save(wire, stamping("burst-" + n, "*/" + BURST_SECONDS + " * * * * *", stamps)));
         Instant from = Instant.ofEpochSecond((Instant.now().getEpochSecond() / BURST_SECONDS + 1) * BURST_SECONDS);
-        Clock.sleepUntil(from.plusSeconds(BURSTS * BURST_SECONDS).minusMillis(500));
+        Clock.sleepUntil(from.plusSeconds((BURSTS + 1) * BURST_SECONDS)); // for the late commands of the last burst
         List<Long> starts = Files.readAllLines(stamps).stream()
                 .map(line -> Long.parseLong(line) - Nanos.of(from))
                 .filter(nanos -> nanos >= 0)
