@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Generates the manual's table from {@link RunClass}. With {@code -Ddkron.write=true} it rewrites the page. */
 class RunClassTableTest {
-    private static final Path PAGE = Path.of("../docs/concepts.md");
+    private static final Path PAGE = Path.of("../docs/reference/runs.md");
     private static final String HEADER = "| a run | regular | rerun | backfill | task |\n|---|---|---|---|---|\n";
     private static final long GROUP = 1;
 
@@ -52,27 +52,27 @@ class RunClassTableTest {
                     "repairs a failure of the job's newest instant, and meets the `done_by` of its own",
                     RunClass::repairsHealth),
             row(
-                    "counts in the job's counters and [reports](alerts.md)",
+                    "counts in the job's counters and [reports](../alerts.md)",
                     (each, job) -> each.countsInTotals(job.definition())),
-            row("counts in the [metrics](monitoring.md#of-single-jobs) of executions", RunClass::countsInMetrics),
-            row("is [notified](notifications.md) when it fails", RunClass::isNotified),
+            row("counts in the [metrics](../monitoring.md#of-single-jobs) of executions", RunClass::countsInMetrics),
+            row("is [notified](../notifications.md) when it fails", RunClass::isNotified),
             row("is notified when it succeeds, as `notify_on` says", RunClass::notifiesOfSuccess),
             row("is watched by `longest`", (each, job) -> each.isTimed(job.definition())),
             row(
-                    "can stand for a scheduled run, and make up for a [missed one](alerts.md#missed-runs)",
+                    "can stand for a scheduled run, and make up for a [missed one](../alerts.md#missed-runs)",
                     RunClass::servesSchedule),
             row(
-                    "makes a scheduled run skip if the job forbids [overlap](queues.md#overlap); otherwise that run waits",
+                    "makes a scheduled run skip if the job forbids [overlap](../queues.md#overlap); otherwise that run waits",
                     RunClass::isFresh),
             row(
-                    "is stopped by [`chain_timeout`](branches.md#set-a-deadline), unless a repair started it",
+                    "is stopped by [`chain_timeout`](../branches.md#set-a-deadline), unless a repair started it",
                     RunClass::hasDeadline),
             row("is cancelled by `overlap: replace`", RunClass::isReplaceable),
             row("sets the next run of `@after`, and deletes an `ephemeral` job", RunClass::advancesJob),
-            row("takes only [pool and node slots](queues.md) for which no other run waits", RunClass::yieldsSlots),
+            row("takes only [pool and node slots](../queues.md) for which no other run waits", RunClass::yieldsSlots),
             row("gives its pool slots back until its retry", RunClass::retriesAsNewRun),
             cells(
-                    "shares the limits of [retention](jobs.md#retention) with",
+                    "shares the limits of [retention](../jobs.md#retention) with",
                     each -> each.retainedWith().text() + " runs"));
 
     private record Variant(String condition, Job job) {}
