@@ -43,7 +43,7 @@ export class PipelineRow {
         setChildren(this.link, `${jobs} ${name}`, () => [bdi(name), el('span', { class: 'muted below' }, sayCount('jobs.pipeline', jobs))]);
         setChildren(this.#status, `${state} ${worst}`, () => [el('div', {}, chip(state)),
             ['success', 'untriggered'].includes(state) ? [] : el('p', {}, el('a', { href: jobPage(worst) }, bdi(worst)))]);
-        setChildren(this.#schedule, JSON.stringify([job.schedule, job.timezone]), () => scheduleOf(job));
+        setChildren(this.#schedule, JSON.stringify([job.schedule, job.timezone, situationOf(job).schedule_description]), () => scheduleOf(job));
         setChildren(this.#owner, String(job.owner), () => bdi(job.owner ?? ''));
         this.#nextRun = instant(situationOf(job).next_run);
     }

@@ -63,7 +63,7 @@ export class JobRow {
         setChildren(this.link, `${job.displayname}`, () => (job.displayname
             ? [bdi(job.displayname), el('span', { class: 'muted mono below' }, bdi(this.name))] : bdi(this.name)));
         this.#drawSituation(situationOf(job));
-        setChildren(this.schedule, JSON.stringify([job.schedule, job.parent_job, job.needs, job.timezone]), () => scheduleOf(job));
+        setChildren(this.schedule, JSON.stringify([job.schedule, job.parent_job, job.needs, job.timezone, situationOf(job).schedule_description]), () => scheduleOf(job));
         this.cells.show(job.recent ?? []);
         setChildren(this.owner, String(job.owner), () => (job.owner ? this.#ownerLink(job.owner) : []));
         this.node.classList.toggle('off', job.disabled);
@@ -131,5 +131,9 @@ export function scheduleOf(job) {
     if (needsOf(job).length > 0 && !job.schedule) {
         return [el('span', { class: 'muted' }, say('schedule.after'), ' '), bdi(needsOf(job).map((need) => need.job).join(', '))];
     }
-    return [bdi(job.schedule, { class: 'mono' }), job.timezone ? el('span', { class: 'muted below' }, bdi(job.timezone)) : []];
+    const expression = bdi(job.schedule, { class: 'mono' });
+    const words = situationOf(job).schedule_description; // missing from an older server
+    const zone = job.timezone ? [words ? ' \u00b7 ' : '', bdi(job.timezone)] : [];
+    return [words ? bdi(words, { class: 'schedule-text', title: plain(words) }) : expression,
+        words || job.timezone ? el('span', { class: 'muted below' }, words ? expression : [], zone) : []];
 }

@@ -11,7 +11,7 @@ import { say } from './words.js';
  *     settle?: {job: string, execution: string, overdue?: boolean}}} Reason
  * @typedef {{state: string, message: string, reasons: Reason[], next_run: string|null, next_message?: string, next_retry?: string|null,
  *     last_run?: {at: string, finished_at?: string|null, status: string, group: string}|null, queued?: number, timezone?: string,
- *     tasks?: {message: string, first_due_at: string|null}}} Situation
+ *     schedule_description?: string, tasks?: {message: string, first_due_at: string|null}}} Situation
  */
 
 /** The states in which something keeps a job from running, so that their word alone does not say enough. */

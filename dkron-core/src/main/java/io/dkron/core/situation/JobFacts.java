@@ -115,6 +115,12 @@ public record JobFacts(
         return backfills.apply(job.state().uid());
     }
 
+    String scheduleDescription(Job job) {
+        JobDefinition definition = job.definition();
+        return ScheduleDescriber.describe(
+                definition, SCHEDULES.plain(definition, job.state().anchor()).schedule());
+    }
+
     Timetable timetable(Job job) {
         return SCHEDULES.of(job.definition(), job.state().anchor(), calendars);
     }

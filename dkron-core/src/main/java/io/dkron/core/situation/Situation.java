@@ -22,6 +22,7 @@ public record Situation(
         JobName job,
         List<SituationReason> reasons,
         ZoneId zone,
+        String scheduleDescription,
         Optional<Instant> nextRun,
         String nextMessage,
         Optional<Instant> nextRetry,
@@ -33,6 +34,7 @@ public record Situation(
     public JsonOut writeFields(JsonOut json) {
         SituationReason.write(json.text("job", job.value()), reasons)
                 .text("timezone", zone.equals(ZoneOffset.UTC) ? "UTC" : zone.getId()) // browsers do not know "Z"
+                .text("schedule_description", scheduleDescription)
                 .timeOrNull("next_run", nextRun)
                 .text("next_message", nextMessage)
                 .timeOrNull("next_retry", nextRetry)

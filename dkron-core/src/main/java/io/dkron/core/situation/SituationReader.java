@@ -81,6 +81,7 @@ public final class SituationReader {
                 orphans.addedTo(
                         reasons.stream().map(reason -> withChain(job, reason)).toList(), job.definition()),
                 times.zone(job),
+                facts.scheduleDescription(job),
                 nextRun,
                 next.message(job, nextRun),
                 waits.nextRetry(job),

@@ -64,6 +64,14 @@ class JobsPageIT {
     }
 
     @Test
+    void aScheduleIsShownInWordsAboveItsExpression() {
+        visitor.open("/ui/jobs?q=list-");
+        assertThat(visitor.row("list-c").locator(".schedule-text")).hasText("every day at 03:00");
+        assertThat(visitor.row("list-c").locator(".c-schedule .below")).hasText("0 0 3 * * *");
+        assertThat(visitor.row("list-a").locator(".schedule-text")).hasText("only when started by hand");
+    }
+
+    @Test
     void sortingIsTheServers() {
         visitor.open("/ui/jobs?q=list-&sort=-name");
         assertThat(rows().first()).containsText("list-c");

@@ -3,14 +3,12 @@ package io.dkron.jaxrs.api.schedule;
 import io.dkron.core.engine.ScheduleTimetables;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.schedule.BoundSchedule;
 import io.dkron.core.schedule.CalendarSchedule;
 import io.dkron.core.schedule.Every;
-import io.dkron.core.schedule.Manual;
-import io.dkron.core.schedule.ScheduleText;
 import io.dkron.core.schedule.WorkCalendar;
+import io.dkron.core.situation.ScheduleDescriber;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -44,14 +42,7 @@ public record Firings(String description, ZoneId zone, List<Instant> next, Calen
         JobDefinition definition = job.definition();
         BoundSchedule plain = SCHEDULES.plain(definition, job.state().anchor());
         CalendarSchedule onDays = ScheduleTimetables.onDays(definition, plain, calendars);
-        String words = definition.schedule().isEmpty()
-                ? ""
-                : ScheduleText.describe(plain.schedule()) + definition.days().text();
-        String triggers = (definition.isSet(JobFields.TASKS) ? "when a task is due, " : "")
-                + (definition.isSet(JobFields.HOOK) ? "when its webhook is called, " : "");
-        if (plain.schedule() instanceof Manual && !triggers.isEmpty() && !words.isEmpty()) {
-            words = triggers + "or when started by hand";
-        }
+        String words = ScheduleDescriber.describe(definition, plain.schedule());
         int known = plain.schedule() instanceof Every every && every.afterRun() ? 1 : count;
         return new Firings(words, plain.zone(), firings(job, onDays, known, timeout), onDays);
     }

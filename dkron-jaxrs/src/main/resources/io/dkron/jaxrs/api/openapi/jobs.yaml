@@ -525,6 +525,7 @@ components:
         message: {type: string, description: of the first reason}
         reasons: {type: array, items: {$ref: '#/components/schemas/SituationReason'}}
         timezone: {type: string, description: of the times in the messages}
+        schedule_description: {type: string, description: the schedule in words; empty if the job only follows its parents}
         next_run: {type: string, format: date-time, nullable: true, description: 'after suspensions, and with jitter'}
         next_message: {type: string}
         next_retry: {type: string, format: date-time, nullable: true}
