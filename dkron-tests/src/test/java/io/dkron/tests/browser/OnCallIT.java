@@ -67,6 +67,14 @@ class OnCallIT {
     }
 
     @Test
+    void namesOfUsualLengthTakeOneLine() {
+        assertThat(failing()).isVisible();
+        Object lines = visitor.at(".problem .row-name bdi")
+                .evaluateAll("names => Math.max(...names.map(name => name.getClientRects().length))");
+        assertThat(lines).isEqualTo(1);
+    }
+
+    @Test
     void theOverviewAndRunsCountTheSameMissedRuns() {
         Locator total = visitor.open("/ui/").at(".legend a[href*='/runs']:has-text('missed')");
         String count = total.locator(".figure").textContent();
