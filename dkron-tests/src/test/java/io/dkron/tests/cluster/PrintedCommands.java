@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -101,13 +102,17 @@ final class PrintedCommands implements AutoCloseable {
                             assertThat(outcome.exit()).as(outcome.output()).isZero();
                         });
             case "until" -> until(block.words(), block.text());
-            case "kill" -> kill(block.words());
+            case "kill" -> end(block.words(), Process::destroyForcibly);
             default -> throw new AssertionError("run " + number + " of an unknown kind: " + block);
         }
     }
 
     /** Repeats a command until each word is in its output, a word that is named n times n times. */
     void until(String words, String text) {
+        until(List.of(words.split(" ")), text);
+    }
+
+    void until(List<String> words, String text) {
         await(text + ", to show " + words)
                 .atMost(MUCH_TIME)
                 .pollDelay(Duration.ZERO)
@@ -121,9 +126,9 @@ final class PrintedCommands implements AutoCloseable {
                 });
     }
 
-    private static Map<String, Long> counted(String words) {
+    private static Map<String, Long> counted(List<String> words) {
         Map<String, Long> counts = new TreeMap<>();
-        for (String word : words.split(" ")) {
+        for (String word : words) {
             counts.merge(word, 1L, Long::sum);
         }
         return counts;
@@ -141,10 +146,13 @@ final class PrintedCommands implements AutoCloseable {
         return command;
     }
 
-    /** Starts a node by a command that names it. */
+    /** Starts a node by a command that names it. A node of that name is stopped first, as with Ctrl-C. */
     void start(String line) {
         Matcher name = NODE_NAME.matcher(line);
         assertThat(name.find()).as("it names its node: %s", line).isTrue();
+        if (nodes.containsKey(name.group(1))) {
+            end(name.group(1), Process::destroy);
+        }
         String command = line.replaceFirst(" &$", ""); // it does not wait anyway
         try {
             nodes.put(
@@ -178,10 +186,10 @@ final class PrintedCommands implements AutoCloseable {
         }
     }
 
-    private void kill(String node) {
+    private void end(String node, Consumer<Process> signal) {
         Process process = nodes.get(node);
         assertThat(process).as("a node of the name " + node).isNotNull();
-        process.destroyForcibly();
+        signal.accept(process);
         await(node + " to end").atMost(Duration.ofSeconds(60)).until(() -> !process.isAlive());
     }
 
