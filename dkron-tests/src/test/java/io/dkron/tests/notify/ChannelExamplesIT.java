@@ -64,14 +64,14 @@ class ChannelExamplesIT {
                         settings,
                         "https://",
                         "http://127.0.0.1:" + receiver.getAddress().getPort() + "/"))
-                .with(Manual.serverFlags("access.md", " --http-addr :8080 --data-dir /var/lib/dkron", ""))
+                .with(Manual.serverFlags("reference/access.md", " --http-addr :8080 --data-dir /var/lib/dkron", ""))
                 .start();
         addAnna();
     }
 
     private static void addAnna() {
         List<String> commands = Manual.adapted(
-                        Manual.blocks("access.md", "sh").get(0),
+                        Manual.blocks("reference/access.md", "sh").get(0),
                         "/var/lib/dkron",
                         server.data().toString())
                 .lines()
