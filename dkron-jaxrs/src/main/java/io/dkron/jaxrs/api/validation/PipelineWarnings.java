@@ -31,8 +31,8 @@ record PipelineWarnings(PipelineGraph graph, Predicate<Job> visible) {
                     && RoundRule.of(graph, roots).isPresent()) {
                 warnings.add(
                         "join_period",
-                        "the parents have independent schedules with equal intervals; set join_period to join them by hour, day,"
-                                + " week or month, and to be told of an incomplete period");
+                        "the parents have independent schedules with equal intervals, so they join in rounds;"
+                                + " set join_period if they should join by hour, day, week or month");
             }
             job.definition().get(JobFields.PARAMS).stream()
                     .filter(parameter -> parameter.inherit() && !declares(roots, parameter.name()))
