@@ -39,6 +39,7 @@ nav:
       - Introduction: README.md
       - Tutorial: docs/tutorial.md
       - Concepts: docs/concepts.md
+      - The life of a run: docs/life-of-a-run.md
       - Comparison: docs/comparison.md
       - Moving from cron: docs/crontab.md
       - Moving from CronJobs: docs/cronjobs.md
@@ -60,11 +61,12 @@ nav:
           - Message brokers: docs/brokers.md
           - Plug-ins: docs/plugins.md
       - Starting and ordering runs:
-          - Pipelines: docs/pipelines.md
+          - Build a pipeline: docs/pipelines.md
           - Pipeline files: docs/pipeline-files.md
-          - Backfills: docs/backfills.md
           - Branches and deadlines: docs/branches.md
-          - Verdicts and repairs: docs/repairs.md
+          - Join independent schedules: docs/joins.md
+          - Fix a failed day: docs/repairs.md
+          - Backfills: docs/backfills.md
           - Tasks: docs/tasks.md
           - Webhooks: docs/webhooks.md
           - Queues and pools: docs/queues.md
@@ -83,6 +85,7 @@ nav:
       - A minimal worker: examples/python/README.md
       - Generated API clients: docs/clients.md
   - Operations:
+      - Production checklist: docs/production.md
       - Installation: docs/install.md
       - Linux, macOS and Windows: docs/platforms.md
       - Running a node: docs/operations.md
@@ -111,6 +114,16 @@ nav:
       - Configuration: docs/configuration.md
       - Command line: docs/cli.md
       - REST API: docs/api.md
+      - Exact rules:
+          - Jobs: docs/reference/jobs.md
+          - Runs and executions: docs/reference/runs.md
+          - Queues and pools: docs/reference/queues.md
+          - Tasks: docs/reference/tasks.md
+          - Pipelines: docs/reference/pipelines.md
+          - Verdicts and repairs: docs/reference/repairs.md
+          - Backfills: docs/reference/backfills.md
+          - Alerts and reports: docs/reference/alerts.md
+          - Access: docs/reference/access.md
       - Reliability: docs/reliability.md
       - Benchmarks: docs/benchmarks.md
       - Changelog: CHANGELOG.md
