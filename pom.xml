@@ -4,7 +4,7 @@
 
     <groupId>io.dkron</groupId>
     <artifactId>dkron</artifactId>
-    <version>1.0.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <packaging>pom</packaging>
     <name>Dkron</name>
     <description>A distributed, fault-tolerant job scheduler</description>
@@ -41,6 +41,8 @@
     </modules>
 
     <properties>
+        <!-- The version of everything. tools/version.py changes it here and in the files that repeat it. -->
+        <revision>1.0.0</revision>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <!-- Fixed, so that two builds of one commit are the same bytes. -->
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -69,6 +71,8 @@
         <dkron.skipArchives>false</dkron.skipArchives>
         <!-- Only the libraries and their BOM go to a Maven repository: profile publish. -->
         <maven.deploy.skip>true</maven.deploy.skip>
+        <!-- How an installed pom differs from its source. The libraries and their BOM also lose their parent. -->
+        <dkron.flattenMode>resolveCiFriendliesOnly</dkron.flattenMode>
 
         <!-- The one version table: libraries. -->
         <version.angus-mail>2.0.5</version.angus-mail>
@@ -654,12 +658,14 @@
                     </configuration>
                 </plugin>
                 <plugin>
-                    <!-- Writes a pom without this parent, so that users need none of the BOMs that the server imports. -->
+                    <!-- Maven 3 would install and deploy poms whose version is still the placeholder. -->
                     <groupId>org.codehaus.mojo</groupId>
                     <artifactId>flatten-maven-plugin</artifactId>
                     <version>${version.plugin.flatten}</version>
                     <configuration>
-                        <flattenMode>oss</flattenMode>
+                        <flattenMode>${dkron.flattenMode}</flattenMode>
+                        <!-- By default, parents and the BOM would keep their poms. -->
+                        <updatePomFile>true</updatePomFile>
                         <outputDirectory>${project.build.directory}</outputDirectory>
                     </configuration>
                     <executions>
@@ -719,6 +725,10 @@
             <plugin>
                 <groupId>com.diffplug.spotless</groupId>
                 <artifactId>spotless-maven-plugin</artifactId>
+            </plugin>
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>flatten-maven-plugin</artifactId>
             </plugin>
             <plugin>
                 <groupId>org.cyclonedx</groupId>
@@ -852,7 +862,19 @@
             </build>
         </profile>
         <profile>
-            <!-- Applies to the libraries, which are the modules with a released API, when a repository is named. -->
+            <!-- The modules with a released API. Without this parent, their users need none of the server's BOMs. -->
+            <id>library</id>
+            <activation>
+                <file>
+                    <exists>${basedir}/src/api.txt</exists>
+                </file>
+            </activation>
+            <properties>
+                <dkron.flattenMode>oss</dkron.flattenMode>
+            </properties>
+        </profile>
+        <profile>
+            <!-- Applies to the libraries when a repository is named. -->
             <id>publish</id>
             <activation>
                 <property>
@@ -897,10 +919,6 @@
                                 </goals>
                             </execution>
                         </executions>
-                    </plugin>
-                    <plugin>
-                        <groupId>org.codehaus.mojo</groupId>
-                        <artifactId>flatten-maven-plugin</artifactId>
                     </plugin>
                 </plugins>
             </build>

@@ -5,7 +5,7 @@
     <parent>
         <groupId>io.dkron</groupId>
         <artifactId>dkron</artifactId>
-        <version>1.0.0-SNAPSHOT</version>
+        <version>${revision}</version>
     </parent>
 
     <artifactId>dkron-bom</artifactId>
@@ -15,6 +15,7 @@
 
     <properties>
         <maven.deploy.skip>false</maven.deploy.skip>
+        <dkron.flattenMode>oss</dkron.flattenMode>
     </properties>
 
     <dependencyManagement>
@@ -50,11 +51,10 @@
     <build>
         <plugins>
             <plugin>
-                <!-- Also for mvn install: with its parent, this BOM would impose the server's versions on applications. -->
+                <!-- With its parent, this BOM would impose the server's versions on applications. -->
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>flatten-maven-plugin</artifactId>
                 <configuration>
-                    <updatePomFile>true</updatePomFile>
                     <pomElements>
                         <dependencyManagement>interpolate</dependencyManagement>
                     </pomElements>

@@ -5,7 +5,7 @@
     <parent>
         <groupId>io.dkron</groupId>
         <artifactId>dkron</artifactId>
-        <version>1.0.0-SNAPSHOT</version>
+        <version>${revision}</version>
     </parent>
 
     <artifactId>dkron-tests</artifactId>
@@ -297,6 +297,7 @@
                     <systemPropertyVariables>
                         <dkron.home>${dkron.home}</dkron.home>
                         <dkron.stock.zip>${io.openliberty:openliberty-runtime:zip}</dkron.stock.zip>
+                        <dkron.built.version>${project.version}</dkron.built.version>
                         <dkron.root>${project.basedir}/..</dkron.root>
                         <dkron.tests.long>${dkron.tests.long}</dkron.tests.long>
                         <dkron.tests.openapi>true</dkron.tests.openapi>

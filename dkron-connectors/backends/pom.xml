@@ -4,7 +4,7 @@
     <parent>
         <groupId>io.dkron</groupId>
         <artifactId>dkron-connectors</artifactId>
-        <version>1.0.0-SNAPSHOT</version>
+        <version>${revision}</version>
     </parent>
     <artifactId>dkron-backends</artifactId>
     <packaging>jar</packaging>

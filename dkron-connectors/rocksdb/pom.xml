@@ -5,7 +5,7 @@
     <parent>
         <groupId>io.dkron</groupId>
         <artifactId>dkron-connectors</artifactId>
-        <version>1.0.0-SNAPSHOT</version>
+        <version>${revision}</version>
     </parent>
 
     <artifactId>dkron-rocksdb</artifactId>

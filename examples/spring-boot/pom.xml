@@ -26,7 +26,7 @@
         <dependency>
             <groupId>io.dkron</groupId>
             <artifactId>dkron-spring-boot-starter</artifactId>
-            <version>1.0.0-SNAPSHOT</version>
+            <version>1.0.0</version>
         </dependency>
     </dependencies>
 

@@ -7,6 +7,6 @@ import org.junit.jupiter.api.Test;
 class VersionTest {
     @Test
     void aNodeShowsTheProjectsVersion() {
-        assertThat(Version.text()).matches("\\d+\\.\\d+\\.\\d+(-SNAPSHOT)?");
+        assertThat(Version.text()).matches("\\d+\\.\\d+\\.\\d+(-.+)?");
     }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Api.Answer;
+import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.Gate;
 import io.dkron.tests.support.SharedServer;
 import java.io.IOException;
@@ -86,7 +87,7 @@ class OneNodeIT {
             Answer answer = api.get(path);
             assertThat(answer.status()).isEqualTo(200);
             assertThat(answer.json().path("agent").path("name").asText()).isEqualTo("node1");
-            assertThat(answer.json().path("agent").path("version").asText()).isNotEmpty();
+            assertThat(answer.json().path("agent").path("version").asText()).isEqualTo(Distribution.version());
             assertThat(answer.json().path("serf").path("members").asText()).isEqualTo("1");
             assertThat(answer.json().path("tags").path("dkron_server").asText()).isEqualTo("true");
             assertThat(answer.json().path("tags").path("server").asText()).isEqualTo("true");

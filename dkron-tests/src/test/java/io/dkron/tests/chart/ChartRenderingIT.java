@@ -1,7 +1,7 @@
 package io.dkron.tests.chart;
 
 import static io.dkron.tests.chart.Chart.CURRENT;
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -44,7 +44,13 @@ class ChartRenderingIT {
     void releasedValuesRenderTheSameWithoutTheNewDefaults(String release, @TempDir Path folder) throws IOException {
         Chart reused = CURRENT.copyTo(folder);
         try (InputStream values = getClass().getResourceAsStream("/chart/values-" + release + ".yaml")) {
-            Files.copy(values, reused.folder().resolve("values.yaml"), REPLACE_EXISTING);
+            // An upgrade names the new image.
+            Path file = reused.folder().resolve("values.yaml");
+            String image = Files.readAllLines(file).stream()
+                    .filter(line -> line.startsWith("image: "))
+                    .findFirst()
+                    .orElseThrow();
+            Files.writeString(file, new String(values.readAllBytes(), UTF_8).replaceFirst("(?m)^image: .*", image));
         }
 
         assertThat(reused.render("")).isEqualTo(CURRENT.render(""));

@@ -61,7 +61,7 @@ class CommandLineIT {
         Result result = dkron("version");
         assertThat(result.exit).isZero();
         List<String> lines = result.output.lines().toList();
-        assertThat(lines.get(0)).startsWith("Dkron ");
+        assertThat(lines.get(0)).isEqualTo("Dkron " + Distribution.version());
         assertThat(lines.get(1)).isEqualTo("Agent Protocol: 5 (Understands back to: 2)");
         assertThat(lines.get(2)).contains("Java");
         assertThat(lines.get(3)).matches("Time zones \\d{4}[a-z]+");

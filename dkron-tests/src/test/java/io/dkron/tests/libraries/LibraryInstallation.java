@@ -28,24 +28,24 @@ final class LibraryInstallation implements AutoCloseable {
     private final List<Path> folders = new ArrayList<>();
 
     LibraryInstallation() throws IOException {
-        String built = ofRootPom("version");
-        install("dkron", Distribution.root().resolve("pom.xml"), built);
+        String built = Distribution.version();
+        install("dkron", Distribution.root().resolve("pom.xml"));
         for (String library : LIBRARIES) {
             Path module = Distribution.root().resolve(library);
             Path reduced = module.resolve("dependency-reduced-pom.xml");
-            Path folder = install(library, Files.exists(reduced) ? reduced : module.resolve("pom.xml"), built);
+            Path folder = install(library, Files.exists(reduced) ? reduced : module.resolve("pom.xml"));
             Files.copy(
                     module.resolve("target/" + library + "-" + built + ".jar"),
                     folder.resolve(library + "-" + version + ".jar"));
         }
     }
 
-    private Path install(String artifact, Path pom, String built) throws IOException {
+    private Path install(String artifact, Path pom) throws IOException {
         Path folder = Files.createDirectories(localRepository().resolve("io/dkron/" + artifact + "/" + version));
         folders.add(folder);
-        Files.writeString(
-                folder.resolve(artifact + "-" + version + ".pom"),
-                Files.readString(pom).replace("<version>" + built + "<", "<version>" + version + "<"));
+        // A pom that shading has reduced names the other libraries by the version that was built.
+        String text = withThisVersion(Files.readString(pom), Distribution.version());
+        Files.writeString(folder.resolve(artifact + "-" + version + ".pom"), text.replace("${revision}", version));
         return folder;
     }
 
@@ -66,11 +66,17 @@ final class LibraryInstallation implements AutoCloseable {
         return found.group(1);
     }
 
-    /** A pom or a part of one, which must name the version that was built, with that of this installation. */
+    /** A pom or a part of one, which must name the project's version, with that of this installation. */
     String use(String pom) throws IOException {
-        String built = ">" + ofRootPom("version") + "<";
-        assertThat(pom).as("the version of the libraries").contains(built);
-        return pom.replace(built, ">" + version + "<");
+        String changed = withThisVersion(pom, ofRootPom("revision"));
+        assertThat(changed).as("the version of the libraries").contains(version);
+        return changed;
+    }
+
+    /** Changes only Dkron's artifacts, since others may have the same version. */
+    private String withThisVersion(String pom, String replaced) {
+        String library = "(<artifactId>dkron-[a-z-]+</artifactId>\\s*<version>)" + Pattern.quote(replaced) + "<";
+        return pom.replaceAll(library, "$1" + version + "<");
     }
 
     /** The jars that a project depends on, resolved into this local repository. */

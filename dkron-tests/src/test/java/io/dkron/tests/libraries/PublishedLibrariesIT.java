@@ -24,9 +24,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The manual's command deploys the libraries to a folder, and a project that has no other repository uses them. */
+/**
+ * The manual's command deploys the libraries to a folder, and a project that has no other repository uses them. They get
+ * another version than the project's, so a pom that ignores the flag for that fails the test.
+ */
 @WholeRun
 class PublishedLibrariesIT {
+    private static final String VERSION = "0.9.0-company";
     private static final String COPY = """
             cd "$0" && tar -c --exclude=target pom.xml .mvn liberty dkron-!(tests) dkron-tests/pom.xml | tar -x -C "$1"
             """;
@@ -48,7 +52,7 @@ class PublishedLibrariesIT {
     private static void deploy(Path copy) throws Exception {
         Command.run("bash", "-O", "extglob", "-c", COPY, Distribution.root().toString(), copy.toString());
         String command = Manual.blockWith("development.md", "sh", " deploy ")
-                .replaceFirst("mvn", "-Dmaven.install.skip")
+                .replaceFirst("mvn", "-Dmaven.install.skip -Drevision=" + VERSION)
                 .replaceFirst("https://\\S+", repository.toUri().toString());
         LibraryInstallation.maven(copy, command.split("[\\s\\\\]+"));
     }
@@ -67,7 +71,8 @@ class PublishedLibrariesIT {
                 <pluginRepositories><pluginRepository>
                     <id>plugins</id><url>%s</url><releases><checksumPolicy>ignore</checksumPolicy></releases>
                 </pluginRepository></pluginRepositories></project>""".formatted(
-                        Manual.blockWith("development.md", "xml", "dkron-bom"),
+                        Manual.blockWith("development.md", "xml", "dkron-bom")
+                                .replaceFirst("<version>[^<]+", "<version>" + VERSION),
                         dependencies,
                         repository.toUri(),
                         LibraryInstallation.localRepository().toUri()));

@@ -7,7 +7,6 @@ import io.dkron.tests.support.Command;
 import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.KubernetesTools;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -38,13 +37,15 @@ final class Wine implements AutoCloseable {
                 "C:\\Program Files\\jdk");
         assertThat(run("exit 0").exit()).isZero();
         Files.createSymbolicLink(drive("Program Files/jdk"), Path.of(jdk.get()));
-        try (DirectoryStream<Path> zips =
-                Files.newDirectoryStream(Distribution.home().getParent(), "dkron-*.zip")) {
-            Path zip = zips.iterator().next();
-            Command.run("unzip", "-q", zip.toString(), "-d", drive("").toString());
-            Files.createDirectories(drive(HOME).getParent());
-            Files.move(drive(zip.getFileName().toString().replace(".zip", "")), drive(HOME));
-        }
+        String name = "dkron-" + Distribution.version();
+        Command.run(
+                "unzip",
+                "-q",
+                Distribution.home().resolveSibling(name + ".zip").toString(),
+                "-d",
+                drive("").toString());
+        Files.createDirectories(drive(HOME).getParent());
+        Files.move(drive(name), drive(HOME));
     }
 
     /** A file on drive C. */

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Where the built distribution is, and what tests need of this machine. */
@@ -47,6 +48,11 @@ public final class Distribution {
     /** The checkout's root. */
     public static Path root() {
         return Path.of(System.getProperty("dkron.root", "..")).toAbsolutePath().normalize();
+    }
+
+    /** The version that was built. The folders {@code target} may also hold files of earlier versions. */
+    public static String version() {
+        return Objects.requireNonNull(System.getProperty("dkron.built.version"), "Maven sets dkron.built.version");
     }
 
     /** Whether slow runs are wanted whole (profile {@code long}). */
