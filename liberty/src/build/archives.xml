@@ -33,6 +33,8 @@
             <outputDirectory>/</outputDirectory>
             <includes>
                 <include>README.md</include>
+                <include>CHANGELOG.md</include>
+                <include>SECURITY.md</include>
                 <include>contrib/**</include>
                 <include>docs/**</include>
             </includes>

@@ -20,5 +20,5 @@ _bash_complete -o default -F _complete_dkron
 END
 "$dkron" doc --man --dir "$to/man/man1"
 gzip -9n "$to"/man/man1/*
-cp -r "$sources"/{README.md,docs,contrib} "$to/doc/dkron"
+cp -r "$sources"/{README.md,CHANGELOG.md,SECURITY.md,docs,contrib} "$to/doc/dkron"
 cat "$1"/{LICENSE,THIRD-PARTY.md} > "$to/doc/dkron/copyright"
