@@ -8,7 +8,14 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 
 # Released servers print these, so they must stay even if today's code no longer names them.
-IN_RELEASED_MESSAGES = ["docs/java.md", "docs/workers.md", "docs/stores/dynamodb.md", "docs/stores/redis.md"]
+IN_RELEASED_MESSAGES = [
+    "docs/clustering.md",
+    "docs/install.md",
+    "docs/java.md",
+    "docs/workers.md",
+    "docs/stores/dynamodb.md",
+    "docs/stores/redis.md",
+]
 
 
 def missing(pages: Iterable[str]) -> list[str]:
@@ -18,6 +25,9 @@ def missing(pages: Iterable[str]) -> list[str]:
 class PagePathsTest(unittest.TestCase):
     def test_pages_that_released_messages_name_exist(self) -> None:
         self.assertEqual(missing(IN_RELEASED_MESSAGES), [])
+
+    def test_the_section_that_the_released_chart_names_exists(self) -> None:
+        self.assertIn("# Scale the servers\n", (ROOT / "docs/install.md").read_text(encoding="utf-8"))
 
     def test_pages_that_the_code_names_exist(self) -> None:
         files = [file for pattern in ("*/src/main/**/*", "*/*/src/main/**/*") for file in ROOT.glob(pattern)]
