@@ -326,7 +326,7 @@ public enum Setting {
             "hold-features",
             SettingType.BOOL,
             "false",
-            "keep features that are not in use yet from coming into use, so that an upgrade can be taken back; for servers"),
+            "keep features that are not in use yet from coming into use, so that a downgrade stays possible; for servers"),
     RAFT_PORT("raft-port", SettingType.INT, "8947", "Raft port", 0, 65535),
     RAFT_MULTIPLIER(
             "raft-multiplier", SettingType.INT, "1", "multiplies how long a silent node counts as alive", 1, 10),

@@ -352,7 +352,7 @@ public sealed interface Event {
             return Set.of();
         }
 
-        /** Further features that all servers must have. They end no rollback, so {@code hold-features} does not apply. */
+        /** Further features that all servers must have. They prevent no downgrade, so {@code hold-features} does not apply. */
         default Set<Feature> unrecordedFeatures() {
             return Set.of();
         }

@@ -7,7 +7,7 @@ import java.util.Locale;
  * Servers announce these names by gossip and store them, so a constant is never renamed or removed.
  *
  * <p>To add one, append a constant and name it in the job field, stored kind or command that needs it. The refusal
- * during an upgrade and the record of its first use follow (protocol P26). That first use ends a rollback, so no default
+ * during an upgrade and the record of its first use follow (protocol P26). That first use prevents a downgrade, so no default
  * value may need a feature. What a leader does by itself needs one only if work would be lost otherwise, and waits until
  * all servers have it and none has {@code hold-features}; see {@code FeatureSwitch}.
  */

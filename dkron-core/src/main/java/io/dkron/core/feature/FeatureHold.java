@@ -32,6 +32,6 @@ public record FeatureHold(List<String> servers) {
                 .findFirst()
                 .map(feature -> "This would be the first use of the feature " + feature.text() + " ("
                         + feature.description() + "), but hold-features is set on " + String.join(", ", servers)
-                        + ". Restart without that setting once you no longer need to go back. Nothing was changed.");
+                        + ". Restart without that setting once you no longer need to downgrade. Nothing was changed.");
     }
 }

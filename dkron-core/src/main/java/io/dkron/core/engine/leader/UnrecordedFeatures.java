@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * Finds the features in stored data whose use an earlier version did not record, or whose record it erased when it led
- * (protocol P26). Later features are not looked for: a field that another program wrote must not end a rollback.
+ * (protocol P26). Later features are not looked for: a field that another program wrote must not prevent a downgrade.
  */
 final class UnrecordedFeatures {
     private UnrecordedFeatures() {}

@@ -9,7 +9,7 @@ public record FeatureSwitch(FeatureSet feature, Members members, CommitQueue com
         return commits.uses(feature) || (isSupported() && !members.hold().isOn());
     }
 
-    /** For a feature that stores nothing. It never ends a rollback, so {@code hold-features} does not apply. */
+    /** For a feature that stores nothing. It never prevents a downgrade, so {@code hold-features} does not apply. */
     public boolean isSupported() {
         return members.supported().containsAll(feature);
     }
