@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
-/** Says what a run does when it cannot start (protocol P38). The table in {@code docs/queues.md} is generated from it. Pure. */
+/**
+ * Says what a run does when it cannot start (protocol P38). The table in {@code docs/reference/queues.md} is generated from it.
+ * Pure.
+ */
 public final class WaitPolicy {
     public enum Action {
         /** The reason does not hold it back. */

@@ -59,10 +59,10 @@ class RunClassTableTest {
             row("is notified when it succeeds, as `notify_on` says", RunClass::notifiesOfSuccess),
             row("is watched by `longest`", (each, job) -> each.isTimed(job.definition())),
             row(
-                    "can stand for a scheduled run, and make up for a [missed one](../alerts.md#missed-runs)",
+                    "can stand for a scheduled run, and make up for a [missed one](alerts.md#missed-runs)",
                     RunClass::servesSchedule),
             row(
-                    "makes a scheduled run skip if the job forbids [overlap](../queues.md#overlap); otherwise that run waits",
+                    "makes a scheduled run skip if the job forbids [overlap](queues.md#overlap); otherwise that run waits",
                     RunClass::isFresh),
             row(
                     "is stopped by [`chain_timeout`](../branches.md#set-a-deadline), unless a repair started it",
@@ -72,7 +72,7 @@ class RunClassTableTest {
             row("takes only [pool and node slots](../queues.md) for which no other run waits", RunClass::yieldsSlots),
             row("gives its pool slots back until its retry", RunClass::retriesAsNewRun),
             cells(
-                    "shares the limits of [retention](../jobs.md#retention) with",
+                    "shares the limits of [retention](jobs.md#retention) with",
                     each -> each.retainedWith().text() + " runs"));
 
     private record Variant(String condition, Job job) {}

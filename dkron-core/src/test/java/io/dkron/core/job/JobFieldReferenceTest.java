@@ -64,7 +64,7 @@ class JobFieldReferenceTest {
 
     private static String sections(FieldGroup group) {
         return switch (group) {
-            case GENERAL -> "[name and labels](jobs.md#name-and-labels)";
+            case GENERAL -> "[name and labels](reference/jobs.md#name-and-labels)";
             case EXECUTOR ->
                 "[shell](shell.md), [http](http.md), [grpc](grpc.md),"
                         + " [docker](containers.md), [kubernetes](kubernetes.md), [brokers](brokers.md)";
@@ -73,14 +73,14 @@ class JobFieldReferenceTest {
                 "[schedules](schedules.md), [time zones](schedules.md#time-zones),"
                         + " [start and end](schedules.md#start-end-and-disabling)";
             case CALENDARS -> "[calendars](calendars.md)";
-            case DEPENDENCIES -> "[parents and dependents](jobs.md#parents-and-dependents)";
+            case DEPENDENCIES -> "[parents and dependents](reference/jobs.md#parents-and-dependents)";
             case WEBHOOK -> "[webhooks](webhooks.md)";
-            case TARGETS -> "[where it runs](jobs.md#where-it-runs)";
+            case TARGETS -> "[where it runs](reference/jobs.md#where-it-runs)";
             case CONCURRENCY ->
-                "[concurrency](jobs.md#concurrency), [overlap](queues.md#overlap), [misfires](schedules.md#misfires)";
-            case QUEUE -> "[queues, pools and priorities](queues.md), [tasks](jobs.md#tasks)";
+                "[concurrency](reference/jobs.md#concurrency), [overlap](reference/queues.md#overlap), [misfires](schedules.md#misfires)";
+            case QUEUE -> "[queues, pools and priorities](queues.md), [tasks](reference/jobs.md#tasks)";
             case RETRIES ->
-                "[retries and timeout](jobs.md#retries-and-timeout), [when a machine fails](machine-failures.md)";
+                "[retries and timeout](reference/jobs.md#retries-and-timeout), [when a machine fails](machine-failures.md)";
             case ALERTS -> "[alerts](alerts.md)";
             case OUTPUT -> "[processors](output.md#processors), [whole outputs](output.md#whole-outputs)";
             case NOTIFICATIONS -> "[notifications](notifications.md)";

@@ -48,7 +48,7 @@ class JobExamplesIT {
 
     static List<JobExample> examples() {
         return Stream.of(
-                        "jobs.md",
+                        "reference/jobs.md",
                         "schedules.md",
                         "shell.md",
                         "http.md",
@@ -57,11 +57,11 @@ class JobExamplesIT {
                         "notifications.md",
                         "brokers.md",
                         "parameters.md",
-                        "pipelines.md",
+                        "reference/pipelines.md",
                         "branches.md",
                         "placement.md",
                         "platforms.md",
-                        "queues.md",
+                        "reference/queues.md",
                         "machine-failures.md",
                         "webhooks.md")
                 .flatMap(page -> JobExample.of(page).stream())
