@@ -3,11 +3,12 @@ package io.dkron.tests.browser;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Distribution;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.imageio.IIOImage;
+import javax.imageio.ImageIO;
+import javax.imageio.ImageWriteParam;
+import javax.imageio.ImageWriter;
+import javax.imageio.stream.ImageOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -56,9 +62,9 @@ class PicturesIT {
         String failed = api.executions(Shop.FAILED).get(0).get("id").asText();
         String job = "/ui/jobs/" + Shop.FAILED;
         return List.of(
-                new Picture("overview", "/ui/", "[aria-label^='Start delay of'] canvas", 1440, 1130, ColorScheme.LIGHT),
+                new Picture("overview", "/ui/", "[aria-label^='Start delay of'] canvas", 1440, 1340, ColorScheme.LIGHT),
                 new Picture(
-                        "overview-dark", "/ui/", "[aria-label^='Start delay of'] canvas", 1440, 1130, ColorScheme.DARK),
+                        "overview-dark", "/ui/", "[aria-label^='Start delay of'] canvas", 1440, 1340, ColorScheme.DARK),
                 new Picture("runs", "/ui/runs?view=jobs&range=24h", ".lane-rows li", 1280, 860, ColorScheme.LIGHT),
                 new Picture("reports", "/ui/reports", ".chart canvas", 1280, 960, ColorScheme.LIGHT),
                 new Picture("jobs", "/ui/jobs", "table.jobs tbody tr", 1280, 760, ColorScheme.LIGHT),
@@ -115,12 +121,26 @@ class PicturesIT {
                 visitor.open(picture.page());
                 assertThat(visitor.at(picture.ready()).first()).isVisible();
                 assertThat(visitor.at("#cluster")).containsText("live");
-                visitor.page.screenshot(new Page.ScreenshotOptions().setPath(folder.resolve(picture.name() + ".png")));
+                Files.write(folder.resolve(picture.name() + ".png"), recompressed(visitor.page.screenshot()));
                 visitor.heardNoComplaint();
             }
         }
         assertThat(pictures())
                 .allSatisfy(p -> assertThat(folder.resolve(p.name() + ".png")).isNotEmptyFile());
+    }
+
+    /** The browser compresses for speed. The same pixels at the highest level take a fifth less room in the repository. */
+    private static byte[] recompressed(byte[] png) throws IOException {
+        ImageWriter writer = ImageIO.getImageWritersByFormatName("png").next();
+        ImageWriteParam smallest = writer.getDefaultWriteParam();
+        smallest.setCompressionMode(ImageWriteParam.MODE_EXPLICIT);
+        smallest.setCompressionQuality(0);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ImageOutputStream out = ImageIO.createImageOutputStream(bytes)) {
+            writer.setOutput(out);
+            writer.write(null, new IIOImage(ImageIO.read(new ByteArrayInputStream(png)), null, null), smallest);
+        }
+        return bytes.toByteArray();
     }
 
     @Test
