@@ -84,7 +84,7 @@ class PicturesIT {
                         "/ui/pipelines?job=close-day",
                         ".page:has(.chain-run .chip.is-failed) .log .line",
                         1280,
-                        920,
+                        1100,
                         ColorScheme.LIGHT));
     }
 
