@@ -13,13 +13,18 @@ import java.util.function.BooleanSupplier;
 final class CaughtUp implements Runnable {
     private final Consistency consistency;
     private final BooleanSupplier led;
+    private final Runnable onCaughtUp;
     private final AtomicBoolean asking = new AtomicBoolean();
     private volatile Optional<String> behind = Optional.of("The leader was not asked yet.");
 
-    /** @param led whether this server leads or knows the leader */
-    CaughtUp(Consistency consistency, BooleanSupplier led) {
+    /**
+     * @param led whether this server leads or knows the leader
+     * @param onCaughtUp called each time that the copy has caught up
+     */
+    CaughtUp(Consistency consistency, BooleanSupplier led, Runnable onCaughtUp) {
         this.consistency = Objects.requireNonNull(consistency, "consistency");
         this.led = Objects.requireNonNull(led, "led");
+        this.onCaughtUp = Objects.requireNonNull(onCaughtUp, "onCaughtUp");
     }
 
     /** Why this server's copy may lack changes that clients were told are stored; empty if it has them all. */
@@ -33,6 +38,9 @@ final class CaughtUp implements Runnable {
             behind = Optional.of("Nobody leads at present.");
         } else if (behind.isPresent() && asking.compareAndSet(false, true)) {
             consistency.barrier().whenComplete((why, error) -> {
+                if (error == null && why.isEmpty()) {
+                    onCaughtUp.run();
+                }
                 behind = error == null ? why : Optional.of("The leader could not be asked: " + error);
                 asking.set(false);
             });

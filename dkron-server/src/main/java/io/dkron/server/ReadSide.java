@@ -113,6 +113,9 @@ record ReadSide(
                 Clusters.embedded(parts.settings()) ? Duration.ofNanos(Long.MAX_VALUE) : SHARED_LASTS,
                 System::nanoTime);
         AccessDirectory accounts = new AccessDirectory(layout.keys(), guard);
+        if (!Clusters.embedded(parts.settings())) {
+            accounts.markCaughtUp(); // they are read from the store that all servers share
+        }
         Peers peers = parts.cluster().peers();
         RecordCache records = new RecordCache(layout.keys(), guard, StoredKinds.all());
         SecretDirectory secrets = new SecretDirectory(

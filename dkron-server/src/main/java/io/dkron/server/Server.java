@@ -213,7 +213,8 @@ public final class Server {
         caughtUp = new CaughtUp(
                 barrier,
                 () -> leading.leads()
-                        || election.trouble().isEmpty() && leaderElsewhere().isPresent());
+                        || election.trouble().isEmpty() && leaderElsewhere().isPresent(),
+                copy.accounts()::markCaughtUp);
         readiness = new ServerReadiness(
                 guard,
                 leading.writer(),

@@ -11,12 +11,14 @@ import org.junit.jupiter.api.Test;
 class CaughtUpTest {
     private final Deque<CompletableFuture<Optional<String>>> asked = new ArrayDeque<>();
     private boolean led = true;
+    private int reported;
     private final CaughtUp copy = new CaughtUp(
             () -> {
                 asked.add(new CompletableFuture<>());
                 return asked.getLast();
             },
-            () -> led);
+            () -> led,
+            () -> reported++);
 
     @Test
     void aCopyThatIsBehindIsLookedAtAgainUntilItIsNot() {
@@ -26,9 +28,11 @@ class CaughtUpTest {
         assertThat(asked).hasSize(1);
         asked.remove().complete(Optional.of("behind"));
         assertThat(copy.trouble()).contains("behind");
+        assertThat(reported).isZero();
         copy.run();
         asked.remove().complete(Optional.empty());
         assertThat(copy.trouble()).isEmpty();
+        assertThat(reported).isOne();
         copy.run();
         assertThat(asked).isEmpty();
     }

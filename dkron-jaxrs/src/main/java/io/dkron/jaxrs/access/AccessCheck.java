@@ -12,6 +12,7 @@ import io.dkron.server.access.Identification;
 import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.model.CatalogJob;
+import io.dkron.server.service.model.NotLoadedException;
 import jakarta.annotation.Priority;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Priorities;
@@ -44,11 +45,14 @@ public class AccessCheck implements ContainerRequestFilter {
     @Override
     public void filter(ContainerRequestContext request) {
         Call call = Call.current();
-        if (call.identification() instanceof Identification.Anybody) {
-            return;
-        }
         Method method = matched.getResourceMethod();
         if (method.isAnnotationPresent(Everybody.class)) {
+            return;
+        }
+        if (call.identification() instanceof Identification.Anybody) {
+            if (!call.changes()) {
+                AnonymousReadFilter.mark(request, call);
+            }
             return;
         }
         Role needed = Optional.ofNullable(method.getAnnotation(Needs.class))
@@ -87,18 +91,31 @@ public class AccessCheck implements ContainerRequestFilter {
     static Identification.Known known(Identification found) {
         if (found instanceof Identification.Known known) {
             return known;
-        } else if (found instanceof Identification.Later later) {
-            throw tooManyAttempts(later);
+        }
+        throw refusal(found);
+    }
+
+    /** What to throw for a caller that is not known. */
+    static RuntimeException refusal(Identification found) {
+        if (found instanceof Identification.Later later) {
+            return tooManyAttempts(later);
         }
         if (found instanceof Identification.Refused refused) {
-            throw ApiProblem.of(ProblemType.NO_GRANT, sentence(refused.reason()));
+            return ApiProblem.of(ProblemType.NO_GRANT, sentence(refused.reason()));
+        }
+        if (found instanceof Identification.NotLoaded) {
+            return new NotLoadedException(
+                    "the accounts are not read from the store yet; if that lasts, /health/ready says why");
+        }
+        if (found instanceof Identification.NotCaughtUp) {
+            return ApiProblem.of(ProblemType.NO_LEADER, "There is no leader at present. Nothing was changed.");
         }
         if (found instanceof Identification.Unavailable away) {
-            throw ApiProblem.of(ProblemType.COMPANY_LOGIN_AWAY, sentence(away.reason()));
+            return ApiProblem.of(ProblemType.COMPANY_LOGIN_AWAY, sentence(away.reason()));
         }
         String reason =
                 found instanceof Identification.Unknown unknown ? unknown.reason() : "this server requires a login";
-        throw ApiProblem.of(ProblemType.NOT_LOGGED_IN, sentence(reason));
+        return ApiProblem.of(ProblemType.NOT_LOGGED_IN, sentence(reason));
     }
 
     /** A job that the caller may not see does not exist for it. */

@@ -132,7 +132,7 @@ public class EdgeFilter implements Filter {
                     settings.bytes(Setting.HTTP_MAX_RESTORE),
                     consistency,
                     new Callers(authentication, ClientCertificates.of(settings)),
-                    new JobReads(jobs),
+                    new JobReads(jobs, authentication),
                     writers,
                     server);
         }

@@ -4,11 +4,14 @@ import io.dkron.core.access.Role;
 import io.dkron.core.job.JobName;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
+import io.dkron.server.access.Authentication;
+import io.dkron.server.access.Identification;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.model.CatalogJob;
 import io.dkron.server.service.model.NotLoadedException;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,15 +27,17 @@ final class JobReads {
     private static final String TYPE = Call.JSON.replace(" ", ""); // as JAX-RS writes it
 
     private final JobService jobs;
+    private final Authentication accounts;
 
-    JobReads(JobService jobs) {
+    JobReads(JobService jobs, Authentication accounts) {
         this.jobs = jobs;
+        this.accounts = accounts;
     }
 
     /** @return false if the response is untouched */
     boolean answer(Call call, HttpServletResponse response) throws IOException {
         Optional<CatalogJob> job = wanted(call);
-        if (job.isEmpty()) {
+        if (job.isEmpty() || isNoLongerAdmitted(call)) {
             return false;
         }
         byte[] json = job.get().json(call.dialect());
@@ -43,6 +48,11 @@ final class JobReads {
         response.setContentLength(json.length);
         response.getOutputStream().write(json);
         return true;
+    }
+
+    private boolean isNoLongerAdmitted(Call call) {
+        return call.identification() instanceof Identification.Anybody
+                && !(accounts.recheckAnonymous(Duration.ZERO) instanceof Identification.Anybody);
     }
 
     private Optional<CatalogJob> wanted(Call call) {

@@ -29,7 +29,8 @@ public final class Failures {
         return later.exceptionally(failure -> of(call, failure));
     }
 
-    static Response of(Call call, Throwable failure) {
+    /** The answer to a call that failed this way. */
+    public static Response of(Call call, Throwable failure) {
         if (failure instanceof ApiProblem p) {
             return ProblemAnswers.of(call, p.type(), p.getMessage(), p.kind(), p.errors());
         }

@@ -9,12 +9,15 @@ import io.dkron.core.store.Keys;
 import io.dkron.core.store.Store;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * All accounts, in memory. Fed by the batches that are applied to this server's copy of the store, so a change counts on
@@ -27,7 +30,11 @@ public final class AccessDirectory implements BatchListener {
     private final Keys keys;
     private final Store copy;
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
+    private final CountDownLatch caughtUp = new CountDownLatch(1);
     private volatile Accounts accounts = new Accounts(Map.of());
+    private volatile boolean loaded;
+    private volatile boolean startedEmpty;
+    private volatile boolean changedSinceStart;
 
     /** @param copy this server's copy of the store, read where it was replaced */
     public AccessDirectory(Keys keys, Store copy) {
@@ -62,6 +69,31 @@ public final class AccessDirectory implements BatchListener {
         return accounts.controlled;
     }
 
+    /** Whether the accounts were read from this server's copy. */
+    boolean loaded() {
+        return loaded;
+    }
+
+    /** Whether the copy started empty and has received data since. It passes through the cluster's earlier states then. */
+    boolean filledSinceStart() {
+        return startedEmpty && changedSinceStart;
+    }
+
+    /** Reports that the copy has all that was stored before this server started. */
+    public void markCaughtUp() {
+        caughtUp.countDown();
+    }
+
+    /** Waits for {@link #markCaughtUp}. @return false if it did not come in time */
+    boolean awaitCaughtUp(Duration limit) {
+        try {
+            return caughtUp.getCount() == 0 || caughtUp.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
     Optional<Account> find(Account.Owner id) {
         return Optional.ofNullable(accounts.byId.get(id));
     }
@@ -91,6 +123,7 @@ public final class AccessDirectory implements BatchListener {
 
     @Override
     public void applied(long index, Batch batch, long version) {
+        changedSinceStart = true;
         String prefix = keys.accounts();
         if (batch.writes().keySet().stream().noneMatch(key -> key.startsWith(prefix))) {
             return;
@@ -108,10 +141,16 @@ public final class AccessDirectory implements BatchListener {
 
     @Override
     public void replaced(long index) {
+        if (loaded) {
+            changedSinceStart = true;
+        } else {
+            startedEmpty = index == 0;
+        }
         Map<String, Optional<Account>> found = new HashMap<>();
         new Entries(copy, keys.accounts(), "", PAGE)
                 .forEachRemaining(entry -> found.put(entry.key(), read(entry.key(), entry.value())));
         set(found);
+        loaded = true;
     }
 
     private void set(Map<String, Optional<Account>> now) {

@@ -7,6 +7,7 @@ import io.dkron.core.access.Grant;
 import io.dkron.core.access.Role;
 import io.dkron.server.oidc.OidcLogin;
 import io.dkron.server.oidc.OidcUser;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -15,6 +16,9 @@ import java.util.function.LongSupplier;
 
 /** Finds out who sent a request. Answers from memory; only a password that it does not know yet takes long. Safe for many threads. */
 public final class Authentication {
+    /** How long a request waits for a server that has just started to catch up with the leader. */
+    public static final Duration CATCH_UP_WAIT = Duration.ofSeconds(10);
+
     private static final String COMPANY = "oidc:"; // no account has a colon in its name
     private static final String LOG_IN = "this server requires a login";
 
@@ -64,9 +68,9 @@ public final class Authentication {
         return find(new Account.Owner(Kind.USER, name)).isPresent();
     }
 
-    /** Whether callers must show who they are. */
+    /** Whether callers must show who they are. That is assumed until the accounts are read. */
     public boolean required() {
-        return required || directory.controlled();
+        return required || !directory.loaded() || directory.controlled();
     }
 
     /**
@@ -75,9 +79,49 @@ public final class Authentication {
      * @param address where the request comes from
      */
     public Identification identify(Credentials credentials, String address) {
+        boolean loaded = directory.loaded();
         if (!required()) {
             return new Identification.Anybody();
-        } else if (credentials instanceof Credentials.Token token) {
+        } else if (!loaded && !required) {
+            return new Identification.NotLoaded();
+        }
+        Identification found = check(credentials, address);
+        // A client that is told 401 gives up, although its token may be among those that are not read yet.
+        boolean undecided =
+                !loaded && found instanceof Identification.Unknown && !(credentials instanceof Credentials.None);
+        return undecided ? new Identification.NotLoaded() : found;
+    }
+
+    /**
+     * Who asks for a change. The leader trusts the answer, so it must not come from a copy that has not caught up since the
+     * start: a server that has just joined has no accounts yet, and one that was down may still have a revoked token.
+     *
+     * @param limit how long to wait for the copy
+     */
+    public Identification identifyForChange(Credentials credentials, String address, Duration limit) {
+        boolean caughtUp = directory.awaitCaughtUp(Duration.ZERO);
+        Identification found = identify(credentials, address);
+        if (caughtUp || !(found instanceof Identification.Anybody || found instanceof Identification.Known)) {
+            return found;
+        }
+        return directory.awaitCaughtUp(limit) ? identify(credentials, address) : new Identification.NotCaughtUp();
+    }
+
+    /**
+     * Whether {@link Identification.Anybody} may still have what was read for it. A server that joins replays the cluster's
+     * log, so it can have jobs before it has the accounts that protect them.
+     *
+     * @param limit how long to wait for the end of that replay
+     */
+    public Identification recheckAnonymous(Duration limit) {
+        if (directory.filledSinceStart() && !directory.awaitCaughtUp(limit)) {
+            return new Identification.NotCaughtUp();
+        }
+        return required() ? new Identification.Unknown(LOG_IN) : new Identification.Anybody();
+    }
+
+    private Identification check(Credentials credentials, String address) {
+        if (credentials instanceof Credentials.Token token) {
             return token(token.text(), token.session());
         } else if (credentials instanceof Credentials.Password password) {
             return AccessService.looksLikeToken(password.password())

@@ -63,6 +63,12 @@ public sealed interface Identification {
         }
     }
 
+    /** The server has not read its accounts yet, so it cannot tell. */
+    record NotLoaded() implements Identification {}
+
+    /** The server has not reached a leader since its start, so its accounts may be out of date. */
+    record NotCaughtUp() implements Identification {}
+
     /** Too many wrong passwords came from there, or too many are being checked: try again after this time. */
     record Later(Duration pause) implements Identification {
         public Later {

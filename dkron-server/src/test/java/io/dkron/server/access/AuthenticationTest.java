@@ -22,6 +22,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class AuthenticationTest {
@@ -63,6 +65,66 @@ class AuthenticationTest {
 
     private Identification identify(Credentials credentials) {
         return authentication.identify(credentials, "192.0.2.1");
+    }
+
+    @BeforeEach
+    void readTheEmptyStore() {
+        directory.replaced(0);
+    }
+
+    @Test
+    void nobodyIsAdmittedOrTurnedAwayBeforeTheAccountsAreRead() {
+        AccessDirectory unread = new AccessDirectory(keys, store);
+        Authentication open =
+                new Authentication(unread, secrets, Optional.empty(), Optional.empty(), false, () -> now, () -> nanos);
+        Authentication closed = new Authentication(
+                unread, secrets, Optional.of(anna()), Optional.empty(), true, () -> now, () -> nanos);
+        Credentials token = new Credentials.Token("dkron_stored", false);
+        assertThat(open.identify(new Credentials.None(), "a")).isEqualTo(new Identification.NotLoaded());
+        assertThat(closed.identify(token, "a")).isEqualTo(new Identification.NotLoaded());
+        assertThat(closed.identify(new Credentials.None(), "a")).isInstanceOf(Identification.Unknown.class);
+        assertThat(closed.identify(ANNA, "a")).as("the admin of the settings").isInstanceOf(Identification.Known.class);
+        unread.replaced(0);
+        assertThat(open.identify(new Credentials.None(), "a")).isEqualTo(new Identification.Anybody());
+        assertThat(closed.identify(token, "a")).isInstanceOf(Identification.Unknown.class);
+    }
+
+    @Test
+    void aChangeIsNotAdmittedByACopyThatHasNotCaughtUp() {
+        assertThat(authentication.identifyForChange(new Credentials.None(), "a", Duration.ZERO))
+                .isEqualTo(new Identification.NotCaughtUp());
+        put(anna());
+        assertThat(authentication.identifyForChange(ANNA, "a", Duration.ZERO))
+                .isEqualTo(new Identification.NotCaughtUp());
+        directory.markCaughtUp();
+        assertThat(authentication.identifyForChange(ANNA, "a", Duration.ZERO)).isInstanceOf(Identification.Known.class);
+    }
+
+    @Test
+    void anAnonymousReadOfAJoiningServerCountsOnlyOnceItHasCaughtUp() {
+        assertThat(authentication.recheckAnonymous(Duration.ZERO))
+                .as("nothing to protect yet")
+                .isEqualTo(new Identification.Anybody());
+        directory.applied(1, new Batch().put("dkron/jobs/older-than-the-accounts", new byte[1]), 1);
+        assertThat(authentication.recheckAnonymous(Duration.ZERO)).isEqualTo(new Identification.NotCaughtUp());
+        directory.markCaughtUp();
+        assertThat(authentication.recheckAnonymous(Duration.ZERO)).isEqualTo(new Identification.Anybody());
+        put(anna());
+        assertThat(authentication.recheckAnonymous(Duration.ZERO)).isInstanceOf(Identification.Unknown.class);
+    }
+
+    @Test
+    void aChangeThatWaitedIsJudgedByTheAccountsThatHaveArrived() throws Exception {
+        FutureTask<Identification> change = new FutureTask<>(
+                () -> authentication.identifyForChange(new Credentials.None(), "a", Duration.ofMinutes(1)));
+        Thread request = new Thread(change);
+        request.start();
+        while (request.isAlive() && request.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+        put(anna());
+        directory.markCaughtUp();
+        assertThat(change.get()).isInstanceOf(Identification.Unknown.class);
     }
 
     @Test

@@ -97,6 +97,7 @@ class TokenUsesTest {
 
     @Test
     void usersAndRefusedCallersLeaveNothing() {
+        directory.replaced(0);
         put(new Account(Kind.TOKEN, "old", deploy.grants(), HASH, HOUR, "", Optional.of(HOUR), Optional.empty()));
         assertThat(authentication.identify(new Credentials.Token(TOKEN, false), "a"))
                 .isInstanceOf(Identification.Unknown.class);
