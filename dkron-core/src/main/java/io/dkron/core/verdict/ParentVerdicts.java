@@ -69,6 +69,13 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
         return all().anyMatch(Verdict::isUntaken);
     }
 
+    /** Whether the job could only follow branches that were not taken. A handler is never cut off that way. */
+    boolean areDeadEnds() {
+        return hasUntaken()
+                && all().allMatch(Verdict::isUntaken)
+                && job.definition().needs().stream().allMatch(need -> need.on() == Need.Outcome.SUCCESS);
+    }
+
     /** Whether the decision not to run the job was about an untaken branch, and nothing above has outdated it. */
     boolean leavesUntaken(OutcomeRecord decision) {
         if (decision.reason().code().equals(StepReason.WHEN)) {

@@ -8,6 +8,7 @@ import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ResumePlan;
 import io.dkron.core.chain.StepReason;
+import io.dkron.core.chain.StepState;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -25,6 +26,9 @@ import java.util.stream.Stream;
 /** Plans the repair of a pipeline's instants: it starts the topmost jobs whose work is missing, and the others follow. For one use. */
 public final class RepairPlanner {
     private static final String BLOCKED = "a job above it is disabled or not done, and is not repaired";
+    private static final String REPLACED =
+            "a job above it has succeeded and was replaced since; to run the new job too,"
+                    + " repair only this instant and include added steps";
 
     private final VerdictReader verdicts;
     private final Caller caller;
@@ -32,6 +36,7 @@ public final class RepairPlanner {
     private final Predicate<Job> suspended;
     private final OverlapScopeRule.Decision scopes;
     private final ChainRunChooser chains;
+    private final PipelineEditRule edits;
 
     /**
      * What is done, but has to run: added jobs above undone work, and jobs that the rerun of a former parent would make stale.
@@ -60,6 +65,7 @@ public final class RepairPlanner {
             Set<Verdict> required) {
         this.required = required;
         chains = new ChainRunChooser(verdicts);
+        edits = new PipelineEditRule(verdicts);
         this.scopes = scopes;
         this.verdicts = verdicts;
         this.caller = caller;
@@ -137,7 +143,8 @@ public final class RepairPlanner {
         boolean isFollowing =
                 parents.all().anyMatch(reached::contains) && (!isSuccess || parents.restartsJobOnSuccess());
         if ((isWanted(verdict) || (isFollowing && !verdict.isAdded() && !verdict.isUntaken()))
-                && whySkipped(job).isEmpty()) {
+                && whySkipped(job).isEmpty()
+                && !wouldRepeatParent(job, verdict, parents)) {
             require(parents);
         }
         boolean lacksParent = isFollowing && parents.staysBrokenWithout(reached);
@@ -147,7 +154,7 @@ public final class RepairPlanner {
                         || (verdict.isUntaken() && whySkipped(job).isPresent()))) {
             return;
         } else if (lacksParent) {
-            left.add(new RepairPlan.Left(verdict, BLOCKED));
+            left.add(new RepairPlan.Left(verdict, whyBlocked(job, verdict, parents)));
             return;
         }
         Optional<String> why = isFollowing ? whySkipped(job) : plan(job, verdict, parents);
@@ -162,6 +169,14 @@ public final class RepairPlanner {
                 conditional.add(verdict);
             }
         }
+    }
+
+    private boolean wouldRepeatParent(Job job, Verdict verdict, ParentVerdicts parents) {
+        return !included.contains(VerdictState.NOT_NEEDED) && edits.hasReplacedParent(job, verdict, parents);
+    }
+
+    private String whyBlocked(Job job, Verdict verdict, ParentVerdicts parents) {
+        return wouldRepeatParent(job, verdict, parents) ? REPLACED : BLOCKED;
     }
 
     private void require(ParentVerdicts parents) {
@@ -180,8 +195,12 @@ public final class RepairPlanner {
                     verdict.state() == VerdictState.CANCELLED
                             ? "it was cancelled, and runs only if you include cancelled instants"
                             : "it may have run already, and runs only if you include unknown instants");
+        }
+        Optional<Verdict> deadEnd = edits.deadEnd(job, verdict, parents);
+        if (deadEnd.isPresent()) {
+            return Optional.of(whereToBegin(deadEnd.get(), "takes no branch since the pipeline was edited"));
         } else if (isBlocked(job, verdict, parents)) {
-            return Optional.of(BLOCKED);
+            return Optional.of(whyBlocked(job, verdict, parents));
         } else if (parentsDiffer(job, verdict, parents)) {
             return Optional.of(
                     "its parents ran with different values of an inherited parameter; run all with the same");
@@ -314,6 +333,9 @@ public final class RepairPlanner {
         if (chain.steps().values().stream().anyMatch(step -> isUnwanted(step, chain.run()))) {
             return Optional.of("resuming its chain run would also start a job that is cancelled, unknown or under way");
         }
+        if (chain.steps().values().stream().anyMatch(step -> wouldBeDropped(step, chain.run()))) {
+            return Optional.of("resuming its chain run would leave out a failed job whose condition was edited");
+        }
         add(chain, false, verdict);
         return Optional.empty();
     }
@@ -322,6 +344,19 @@ public final class RepairPlanner {
         resumes.computeIfAbsent(chain.run().id(), id -> new RepairPlan.Resume(chain, isNew, new ArrayList<>()))
                 .verdicts()
                 .add(verdict);
+    }
+
+    private boolean wouldBeDropped(ChainStep step, ChainRun chain) {
+        return step.state() == StepState.FAILED
+                && verdicts.source()
+                        .graph()
+                        .jobs()
+                        .apply(step.job())
+                        .flatMap(job -> {
+                            Verdict verdict = verdicts.of(job, chain);
+                            return edits.deadEnd(job, verdict, verdicts.parentsOf(job, verdict.unit()));
+                        })
+                        .isPresent();
     }
 
     /** A resume starts all steps that did not succeed, unless a later run has. */

@@ -215,8 +215,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
         return switch (fulfilment) {
             case CANCELLED -> verdict(VerdictState.CANCELLED, StepReason.PARENTS);
             case BROKEN -> verdict(VerdictState.NOT_REACHED, StepReason.CONDITION);
-            case NOT_NEEDED ->
-                verdict(VerdictState.NOT_NEEDED, facts.parents().hasUntaken() ? StepReason.WHEN : StepReason.CONDITION);
+            case NOT_NEEDED -> withoutNeededParent();
             case UNKNOWN, MET ->
                 own.decision()
                         // Its branch may have been untaken, by a run that is forgotten.
@@ -234,6 +233,20 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                                 ? withoutRecord(facts.enablers().get())
                                 : verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD));
         };
+    }
+
+    /** If a failed branch kept the job from running, removing that branch must not complete the day. */
+    private Verdict withoutNeededParent() {
+        return own.decision()
+                .filter(decision -> decision.state() == StepState.NOT_REACHED
+                        && !decision.end().isNotNeeded()
+                        && decision.reason().code().equals(StepReason.CONDITION)
+                        && own.unit().span().isEmpty()
+                        && facts.parents().areDeadEnds())
+                .map(decision -> unlessRestored(decision, VerdictState.NOT_REACHED, StepReason.CONDITION))
+                .orElseGet(() -> verdict(
+                        VerdictState.NOT_NEEDED,
+                        facts.parents().hasUntaken() ? StepReason.WHEN : StepReason.CONDITION));
     }
 
     /**

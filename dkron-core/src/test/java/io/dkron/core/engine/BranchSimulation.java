@@ -247,9 +247,28 @@ final class BranchSimulation {
                 + plan.left().stream()
                         .map(left -> left.verdict().job() + ": " + left.why())
                         .toList());
+        if (plan.left().stream().anyMatch(left -> left.why().contains("takes no branch"))) {
+            assertThat(failedAndNowLeftOut(day)).as(this::history).isNotEmpty();
+            rerun(day); // as a person would, for a new result
+            return;
+        }
         pipeline.commands(plan).forEach(Runnable::run);
         plan.resumes().forEach(resume -> chainRuns.put(day, resume.chain().run().id()));
         follow(day, "repair", plan.startedJobs().isEmpty() ? withoutMissingKeys(day, undone) : undone, false);
+    }
+
+    /** The failed steps whose condition no longer has the value of their parent. */
+    private List<String> failedAndNowLeftOut(int day) {
+        BranchModel model = days.get(day);
+        return model.jobs(State::hasFailed).stream()
+                .filter(job -> steps.get(job).edges().stream()
+                        .anyMatch(edge -> !edge.modes().isEmpty()
+                                && model.cells
+                                        .get(edge.parent())
+                                        .mode()
+                                        .filter(mode -> !edge.modes().contains(mode))
+                                        .isPresent()))
+                .toList();
     }
 
     /** A repair leaves a step while its key is missing, and so all below it. */

@@ -112,7 +112,7 @@ public class PipelineChecker {
                     : List.of(
                             name + " was not done for "
                                     + String.join(", ", days.subList(0, Math.min(MAX_NAMED_DAYS, days.size()))) + more
-                                    + "; a step that replaces it runs for these days only in a repair that includes added steps");
+                                    + "; a step that replaces it does not know that, so repair exactly these days and include added steps");
         } catch (NotLoadedException | StoreException e) { // the leader can delete it all the same
             LOG.log(Level.DEBUG, "verdicts of a deleted job not checked", e);
             return List.of();
