@@ -373,7 +373,9 @@ paths:
       responses:
         '200':
           description: OK
-          content: {application/json: {schema: {$ref: '#/components/schemas/Report'}}}
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Report'}}
+            text/csv: {schema: {type: string}}
         default: {$ref: '#/components/responses/Problem'}
 
   /v1/jobs/{job}/report:
@@ -390,7 +392,9 @@ paths:
       responses:
         '200':
           description: OK
-          content: {application/json: {schema: {$ref: '#/components/schemas/Report'}}}
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Report'}}
+            text/csv: {schema: {type: string}}
         default: {$ref: '#/components/responses/Problem'}
   /v1/jobs/{job}/dismissals/days:
     post:
