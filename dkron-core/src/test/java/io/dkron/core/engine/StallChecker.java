@@ -9,6 +9,7 @@ import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.maintenance.Suspension;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +23,9 @@ import java.util.Set;
 final class StallChecker implements Checker {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
     private static final Duration NOTICED = Duration.ofSeconds(20);
+
+    /** When another alert closes, P50 gives the leader 5 s to open this one. Alerts keep whole seconds. */
+    private static final Duration HANDOVER = Duration.ofSeconds(6);
 
     private final SimulatedCluster cluster;
     private final HistoryChecker history;
@@ -75,7 +79,10 @@ final class StallChecker implements Checker {
         long since = stuckSince.computeIfAbsent(job.state().uid(), uid -> now);
         if (now - since > cluster.settings.lostAfter().plus(NOTICED).toNanos()) {
             history.saw(Situation.STALL_ALERT, watch.isOpen(Alert.Kind.WORK_STALLED));
-            if (watch.alerts().stream().noneMatch(Alert::isOpen)) {
+            Instant handedOver = cluster.engineTime().minus(HANDOVER);
+            if (watch.alerts().stream()
+                    .allMatch(
+                            alert -> alert.closed().filter(handedOver::isAfter).isPresent())) {
                 history.violation("P50 no alert though its machine is gone: " + job.name());
             }
         }
