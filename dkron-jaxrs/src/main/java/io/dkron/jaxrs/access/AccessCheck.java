@@ -46,7 +46,9 @@ public class AccessCheck implements ContainerRequestFilter {
     public void filter(ContainerRequestContext request) {
         Call call = Call.current();
         Method method = matched.getResourceMethod();
-        if (method.isAnnotationPresent(Everybody.class)) {
+        if (method.isAnnotationPresent(Everybody.class)
+                || (call.identification() instanceof Identification.NotLoaded
+                        && method.isAnnotationPresent(OpenUntilLoaded.class))) {
             return;
         }
         if (call.identification() instanceof Identification.Anybody) {

@@ -176,6 +176,10 @@ class StoreClusterIT {
         for (Node server : cluster.servers()) {
             awaitUnready(server, "no leader: .*" + Pattern.quote(way.machine()));
             assertThat(server.metric("dkron_store_up")).contains(0.0);
+            assertThat(server.api().get("/metrics").text())
+                    .as("the accounts are unknown")
+                    .doesNotContain("dkron_term");
+            assertThat(server.api().get("/v1/members").status()).isEqualTo(503);
             assertThat(server.printed()).contains("election waits for the store");
         }
         way.pass();

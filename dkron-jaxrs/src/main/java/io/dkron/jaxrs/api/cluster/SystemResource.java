@@ -10,11 +10,13 @@ import io.dkron.core.json.Profile;
 import io.dkron.jaxrs.access.Everybody;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.access.OpenUntilLoaded;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.microprofile.InternalHost;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.server.access.Identification;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.model.JobQuery;
@@ -136,18 +138,38 @@ public class SystemResource {
 
     @GET
     @Needs(Role.READ)
+    @OpenUntilLoaded
     @Path("metrics")
     public Response metrics(@Context HttpServletRequest http) {
         if (!settings.bool(Setting.ENABLE_PROMETHEUS)) {
             throw ApiProblem.of(ProblemType.NOT_FOUND, "404 page not found");
         }
         Call call = Call.of(http);
+        if (call.identification() instanceof Identification.NotLoaded) {
+            return text(storeUpOnly());
+        }
         JobVisibility visible = JobVisibility.of(call, jobs);
         Supplier<MetricSet> collected = () -> warnings.addMetrics(metrics.collect(visible::has), call.caller());
         if (settings.bool(Setting.MICROPROFILE) && visible.all()) { // all clients share the one registry
             return container.metrics(collected, http);
         }
-        return Response.ok(collected.get().toString())
+        return text(collected.get());
+    }
+
+    /** Monitoring must learn of a store that is down from the start, and /health/ready tells that to everybody too. */
+    private MetricSet storeUpOnly() {
+        MetricSet shown = new MetricSet();
+        for (MetricSet.Metric metric : metrics.collect(job -> false).all()) {
+            if (metric.name().equals("dkron_store_up")) {
+                shown.metric(metric.kind(), metric.name(), metric.help());
+                metric.samples().forEach(sample -> shown.sample(sample.name(), sample.labels(), sample.value()));
+            }
+        }
+        return shown;
+    }
+
+    private static Response text(MetricSet set) {
+        return Response.ok(set.toString())
                 .header("Content-Type", MetricSet.MEDIA_TYPE)
                 .build();
     }
