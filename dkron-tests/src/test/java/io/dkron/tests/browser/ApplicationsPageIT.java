@@ -150,7 +150,8 @@ class ApplicationsPageIT {
                         .put("parent_job", "pages-invoices")
                         .toString());
         api.post(JOB + "/run", "", "Prefer", "respond-async");
-        String chainRuns = "/v1/chain-runs?job=pages-invoices";
+        // A claim is answered before the follower's copy has it.
+        String chainRuns = "/v1/chain-runs?job=pages-invoices&consistent";
         Assertions.assertThat(api.get(chainRuns).text()).contains("waits for a worker");
 
         String run = send("POST", "new/poll", "{'slots':1}").at("/offers/0/id").asText();
