@@ -102,11 +102,6 @@ public final class Journal implements AutoCloseable {
         return true;
     }
 
-    /** Whether this fence is still the highest. Does not wait for the disk, so results delay no start. */
-    public boolean isCurrent(Fence asked) {
-        return state.fence().filter(asked::isStaleAfter).isEmpty();
-    }
-
     /** Why no run may be accepted now; empty when there is room. */
     public Optional<String> full() {
         return directory.full();

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * What the records of a journal come to: its ids, the highest fence, and the runs that are open, unreported or over. Of
- * a result it knows the place in the file only. Only {@link #fence()} is safe for many threads.
+ * a result it knows the place in the file only. Not thread-safe.
  */
 final class JournalState {
     private static final int MOST_IDS = 250;
@@ -26,7 +26,7 @@ final class JournalState {
     private final Map<RunKey, Unreported> unreported = new LinkedHashMap<>();
     private final Tombstones over = new Tombstones();
     private final Deque<String> ids = new ArrayDeque<>(); // newest first
-    private volatile Optional<Fence> fence = Optional.empty();
+    private Optional<Fence> fence = Optional.empty();
     private long lastNumber;
 
     // ---- ids

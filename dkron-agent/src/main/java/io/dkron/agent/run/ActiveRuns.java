@@ -3,7 +3,6 @@ package io.dkron.agent.run;
 import io.dkron.agent.journal.AcceptedRun;
 import io.dkron.agent.journal.Journal;
 import io.dkron.agent.log.VisibleText;
-import io.dkron.core.cluster.Fence;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.ResultValues;
@@ -114,8 +113,8 @@ final class ActiveRuns {
 
     // ---- how a run begins
 
-    /** Starts a run, unless its leader was replaced since (protocol P1). */
-    void begin(Fence fence, ActiveRun run) {
+    /** Starts a run even if its leader was replaced since, because the new leader finds it open (protocol P1). */
+    void begin(ActiveRun run) {
         if (stopped) {
             return;
         }
@@ -124,8 +123,6 @@ final class ActiveRuns {
         try {
             if (executor.isEmpty()) {
                 fail(run, Reason.NOT_STARTED, missing(order));
-            } else if (!journal.isCurrent(fence) && !order.key().isTransferred()) {
-                fail(run, Reason.NOT_STARTED, "never started: its leader was replaced");
             } else if (!order.variables().payload().isEmpty() && !executor.get().takesPayload(order)) {
                 fail(
                         run,

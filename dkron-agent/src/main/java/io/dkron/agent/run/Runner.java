@@ -132,7 +132,7 @@ public final class Runner implements Agent {
             }
         }
         if (!begin.isEmpty()) {
-            runWorkers.execute(() -> begin.forEach(run -> active.begin(fence, run)));
+            runWorkers.execute(() -> begin.forEach(active::begin));
         }
         return answers;
     }

@@ -143,7 +143,7 @@ class JournalTest {
             assertThat(journal.admit(new Fence("c", 3))).isFalse();
             assertThat(journal.admit(new Fence("d", 9))).isFalse();
             assertThat(journal.admit(new Fence("c", 5))).isTrue();
-            assertThat(journal.isCurrent(new Fence("c", 4))).isFalse();
+            assertThat(journal.admit(new Fence("c", 4))).isFalse();
         }
     }
 

@@ -60,6 +60,38 @@ class RunnerTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
+    void p1AnAcceptedRunStartsOnceAlthoughTheLeaderChangesBeforeIt() {
+        try (TestNode node = new TestNode(directory)) {
+            CompletableFuture<Void> busy = node.occupyWorkers();
+            RunOrder order = shell("echo x >> " + directory.resolve("count"));
+            assertThat(node.accept(order)).allMatch(RunAnswer::accepted);
+            Fence next = new Fence("c1", TestNode.FENCE.term() + 1);
+            assertThat(node.runner.list(next).runs()).containsExactly(new Listing.Known(order.key(), false));
+            assertThat(node.runner.run(next, List.of(order))).allMatch(RunAnswer::accepted);
+            busy.complete(null);
+
+            assertThat(node.result(order).state()).isEqualTo(ExecutionState.SUCCESS);
+            assertThat(directory.resolve("count")).hasContent("x\n");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
+    void p1ANewLeaderCancelsARunThatHasNotStarted() {
+        try (TestNode node = new TestNode(directory)) {
+            CompletableFuture<Void> busy = node.occupyWorkers();
+            RunOrder order = shell("sleep 600");
+            assertThat(node.accept(order)).allMatch(RunAnswer::accepted);
+            assertThat(node.runner.cancel(new Fence("c1", TestNode.FENCE.term() + 1), List.of(order.key())))
+                    .isEmpty();
+            busy.complete(null);
+
+            assertThat(node.result(order).state()).isEqualTo(ExecutionState.CANCELLED);
+        }
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void p2OneKeyRunsOnceAndEqualIdsOfTwoJobsBothRun() {
         try (TestNode node = new TestNode(directory)) {
             RunOrder order = shell("echo x >> " + directory.resolve("count"));

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -126,6 +127,15 @@ public final class TestNode implements AutoCloseable {
 
     public List<RunAnswer> accept(RunOrder... orders) {
         return runner.run(FENCE, List.of(orders));
+    }
+
+    /** Keeps accepted runs from starting until the future is completed. */
+    public CompletableFuture<Void> occupyWorkers() {
+        CompletableFuture<Void> busy = new CompletableFuture<>();
+        for (int i = 0; i < workers.getCorePoolSize(); i++) {
+            workers.execute(busy::join);
+        }
+        return busy;
     }
 
     public RunReport run(RunOrder order) {
