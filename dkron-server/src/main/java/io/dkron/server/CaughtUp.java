@@ -1,5 +1,6 @@
 package io.dkron.server;
 
+import io.dkron.server.access.CatchUpGate;
 import io.dkron.server.service.route.Consistency;
 import java.util.Objects;
 import java.util.Optional;
@@ -7,24 +8,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Checks that this server's copy has caught up with the leader: after a start, and after each time without a leader.
+ * Checks that this server's copy has caught up with the leader: after a start, a pause, and each time without a leader.
  * Run it several times a second. Safe for many threads.
  */
 final class CaughtUp implements Runnable {
     private final Consistency consistency;
     private final BooleanSupplier led;
-    private final Runnable onCaughtUp;
+    private final CatchUpGate gate;
     private final AtomicBoolean asking = new AtomicBoolean();
     private volatile Optional<String> behind = Optional.of("The leader was not asked yet.");
 
     /**
      * @param led whether this server leads or knows the leader
-     * @param onCaughtUp called each time that the copy has caught up
+     * @param gate is kept open while the copy follows the leader
      */
-    CaughtUp(Consistency consistency, BooleanSupplier led, Runnable onCaughtUp) {
+    CaughtUp(Consistency consistency, BooleanSupplier led, CatchUpGate gate) {
         this.consistency = Objects.requireNonNull(consistency, "consistency");
         this.led = Objects.requireNonNull(led, "led");
-        this.onCaughtUp = Objects.requireNonNull(onCaughtUp, "onCaughtUp");
+        this.gate = Objects.requireNonNull(gate, "gate");
     }
 
     /** Why this server's copy may lack changes that clients were told are stored; empty if it has them all. */
@@ -36,10 +37,12 @@ final class CaughtUp implements Runnable {
     public void run() {
         if (!led.getAsBoolean()) {
             behind = Optional.of("Nobody leads at present.");
-        } else if (behind.isPresent() && asking.compareAndSet(false, true)) {
+        } else if (behind.isEmpty() && gate.isOpen()) { // the gate closes by itself while this process is paused
+            gate.confirm();
+        } else if (asking.compareAndSet(false, true)) {
             consistency.barrier().whenComplete((why, error) -> {
                 if (error == null && why.isEmpty()) {
-                    onCaughtUp.run();
+                    gate.confirm();
                 }
                 behind = error == null ? why : Optional.of("The leader could not be asked: " + error);
                 asking.set(false);

@@ -11,6 +11,7 @@ import io.dkron.core.verdict.VerdictProvider;
 import io.dkron.server.access.AccessDirectory;
 import io.dkron.server.access.AccessFactory;
 import io.dkron.server.access.AccessService;
+import io.dkron.server.access.CatchUpGate;
 import io.dkron.server.audit.AuditFeed;
 import io.dkron.server.backup.CommitFeed;
 import io.dkron.server.cluster.Clusters;
@@ -113,9 +114,6 @@ record ReadSide(
                 Clusters.embedded(parts.settings()) ? Duration.ofNanos(Long.MAX_VALUE) : SHARED_LASTS,
                 System::nanoTime);
         AccessDirectory accounts = new AccessDirectory(layout.keys(), guard);
-        if (!Clusters.embedded(parts.settings())) {
-            accounts.markCaughtUp(); // they are read from the store that all servers share
-        }
         Peers peers = parts.cluster().peers();
         RecordCache records = new RecordCache(layout.keys(), guard, StoredKinds.all());
         SecretDirectory secrets = new SecretDirectory(
@@ -145,9 +143,9 @@ record ReadSide(
     }
 
     /** Accounts and secrets, to be changed on their way to the leader. */
-    AccessService access(ServerParts parts, LeaderRoute leader) {
+    AccessService access(ServerParts parts, LeaderRoute leader, CatchUpGate gate) {
         SecretService secretService = new SecretService(secrets, model.jobs(), leader, InstantSource.system());
-        return AccessFactory.create(parts.settings(), accounts, secretService, leader, parts.answers());
+        return AccessFactory.create(parts.settings(), accounts, gate, secretService, leader, parts.answers());
     }
 
     /** What the leader computes plans and previews from. */

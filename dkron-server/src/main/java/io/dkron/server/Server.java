@@ -22,10 +22,12 @@ import io.dkron.core.store.Layout;
 import io.dkron.core.verdict.ResumePreparer;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.server.access.AccessService;
+import io.dkron.server.access.CatchUpGate;
 import io.dkron.server.audit.LoginAudit;
 import io.dkron.server.backup.BackupService;
 import io.dkron.server.backup.RestoreService;
 import io.dkron.server.backup.Restores;
+import io.dkron.server.cluster.Clusters;
 import io.dkron.server.cluster.Membership;
 import io.dkron.server.hook.HookReceiver;
 import io.dkron.server.leader.AgentReports;
@@ -94,6 +96,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * A server, assembled from its parts without a container, so that tests can do the same. Once started, it leads as soon
@@ -185,17 +188,23 @@ public final class Server {
                 clocks.engine(),
                 parts.answers());
         loops = new VitalLoops(parts.loops(), this::stopping, this::end);
+        Supplier<Optional<String>> storeTrouble =
+                () -> copy.commits().incomplete().or(guard::trouble).or(this::troubleOfDamagedStore);
+        CatchUpGate gate = new CatchUpGate(System::nanoTime, storeTrouble);
+        if (!Clusters.embedded(settings)) {
+            gate.confirm(); // the accounts are read from the store that all servers share
+        }
         RemoteRoute.Parts routing = new RemoteRoute.Parts(
                 leading::leads,
                 features.before(planning.before(leading.loop()::ask)),
-                this::leaderElsewhere,
+                () -> leaderElsewhere().filter(leader -> gate.isOpen()), // also for reads that the leader answers
                 copy.applied(),
                 lagging,
                 parts.answers(),
                 parts.limits(),
                 System::nanoTime,
                 election::silence,
-                () -> copy.commits().incomplete().or(guard::trouble).or(this::troubleOfDamagedStore),
+                storeTrouble,
                 clocks.agent(),
                 this::patience);
         LeaderRoute route = new SettlingRoute(features.before(new RemoteRoute(routing)), stalls, parts.answers());
@@ -214,7 +223,7 @@ public final class Server {
                 barrier,
                 () -> leading.leads()
                         || election.trouble().isEmpty() && leaderElsewhere().isPresent(),
-                copy.accounts()::markCaughtUp);
+                gate);
         readiness = new ServerReadiness(
                 guard,
                 leading.writer(),
@@ -256,7 +265,7 @@ public final class Server {
                 parts,
                 new BackupComponents.Context(
                         guard, copy, leading, barrier, store.history(), features, clocks.engine()));
-        access = copy.access(parts, route);
+        access = copy.access(parts, route, gate);
         upkeep = new UpkeepComponents(parts, guard, copy, access, backups.backups());
         upkeep.register(metrics);
         logins = new LoginAudit(store.history()::note, access.authentication()::isUser);

@@ -2,6 +2,8 @@ package io.dkron.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.server.access.CatchUpGate;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -11,14 +13,15 @@ import org.junit.jupiter.api.Test;
 class CaughtUpTest {
     private final Deque<CompletableFuture<Optional<String>>> asked = new ArrayDeque<>();
     private boolean led = true;
-    private int reported;
+    private long nanos;
+    private final CatchUpGate gate = new CatchUpGate(() -> nanos, Optional::empty);
     private final CaughtUp copy = new CaughtUp(
             () -> {
                 asked.add(new CompletableFuture<>());
                 return asked.getLast();
             },
             () -> led,
-            () -> reported++);
+            gate);
 
     @Test
     void aCopyThatIsBehindIsLookedAtAgainUntilItIsNot() {
@@ -28,13 +31,48 @@ class CaughtUpTest {
         assertThat(asked).hasSize(1);
         asked.remove().complete(Optional.of("behind"));
         assertThat(copy.trouble()).contains("behind");
-        assertThat(reported).isZero();
+        assertThat(gate.isOpen()).isFalse();
         copy.run();
         asked.remove().complete(Optional.empty());
         assertThat(copy.trouble()).isEmpty();
-        assertThat(reported).isOne();
+        assertThat(gate.isOpen()).isTrue();
         copy.run();
         assertThat(asked).isEmpty();
+    }
+
+    private void pass(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            nanos += Duration.ofSeconds(1).toNanos();
+            copy.run();
+        }
+    }
+
+    @Test
+    void p54TheGateStaysOpenThroughAnElectionButNotThroughAnOutage() {
+        copy.run();
+        asked.remove().complete(Optional.empty());
+        pass(60);
+        led = false;
+        pass(9);
+        assertThat(gate.isOpen()).isTrue();
+        pass(1);
+        assertThat(gate.isOpen()).isFalse();
+        led = true;
+        pass(1);
+        assertThat(gate.isOpen()).isFalse();
+        asked.remove().complete(Optional.empty());
+        assertThat(gate.isOpen()).isTrue();
+    }
+
+    @Test
+    void p54TheLeaderIsAskedAgainAfterAPause() {
+        copy.run();
+        asked.remove().complete(Optional.empty());
+        nanos += Duration.ofMinutes(1).toNanos();
+        copy.run();
+        assertThat(gate.isOpen()).isFalse();
+        asked.remove().complete(Optional.empty());
+        assertThat(gate.isOpen()).isTrue();
     }
 
     @Test

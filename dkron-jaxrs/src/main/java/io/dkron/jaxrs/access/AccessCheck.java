@@ -8,6 +8,8 @@ import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.FeatureCheck;
 import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.server.access.AccessService;
+import io.dkron.server.access.Authentication;
 import io.dkron.server.access.Identification;
 import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.job.JobService;
@@ -22,6 +24,7 @@ import jakarta.ws.rs.container.ResourceInfo;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.ext.Provider;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -42,25 +45,53 @@ public class AccessCheck implements ContainerRequestFilter {
     @Inject
     private ClusterService cluster;
 
+    @Inject
+    private AccessService access;
+
     @Override
     public void filter(ContainerRequestContext request) {
         Call call = Call.current();
         Method method = matched.getResourceMethod();
-        if (method.isAnnotationPresent(Everybody.class)
-                || (call.identification() instanceof Identification.NotLoaded
-                        && method.isAnnotationPresent(OpenUntilLoaded.class))) {
-            return;
-        }
-        if (call.identification() instanceof Identification.Anybody) {
-            if (!call.changes()) {
-                AnonymousReadFilter.mark(request, call);
+        Identification found = call.identification();
+        boolean reads = !call.changes() || method.isAnnotationPresent(ReadOnly.class);
+        boolean needsCatchUp = !reads && !method.isAnnotationPresent(NeedsNoLeader.class);
+        Authentication accounts = access.authentication();
+        if (method.isAnnotationPresent(Everybody.class)) {
+            if (needsCatchUp) { // a login or a webhook compares its secret with the copy
+                refuseIf(accounts.awaitCatchUp(Authentication.CATCH_UP_WAIT));
             }
             return;
+        } else if (found instanceof Identification.NotLoaded && method.isAnnotationPresent(OpenUntilLoaded.class)) {
+            return;
+        } else if (!(found instanceof Identification.Known || found instanceof Identification.Anybody)) {
+            throw refusal(found);
         }
-        Role needed = Optional.ofNullable(method.getAnnotation(Needs.class))
+        if (reads) {
+            ReadRecheckFilter.mark(request, call);
+        } else if (needsCatchUp) {
+            // A worker turns to another server by itself, and must do so before its runs count as lost.
+            Duration patience = neededRole(method) == Role.WORK ? Duration.ZERO : Authentication.CATCH_UP_WAIT;
+            refuseIf(accounts.recheckChange(found, patience));
+        }
+        if (found instanceof Identification.Known known) {
+            checkRole(known.caller(), method, request);
+        }
+    }
+
+    private static Role neededRole(Method method) {
+        return Optional.ofNullable(method.getAnnotation(Needs.class))
                 .map(Needs::value)
                 .orElse(Role.ADMIN);
-        Caller caller = known(call.identification()).caller();
+    }
+
+    private static void refuseIf(Optional<Identification> refused) {
+        if (refused.isPresent()) {
+            throw refusal(refused.get());
+        }
+    }
+
+    private void checkRole(Caller caller, Method method, ContainerRequestContext request) {
+        Role needed = neededRole(method);
         String job = request.getUriInfo().getPathParameters().getFirst("job");
         if (method.isAnnotationPresent(OpenToOwnWorkers.class) && isOwnJob(caller, job)) {
             return;
@@ -109,8 +140,11 @@ public class AccessCheck implements ContainerRequestFilter {
             return new NotLoadedException(
                     "the accounts are not read from the store yet; if that lasts, /health/ready says why");
         }
-        if (found instanceof Identification.NotCaughtUp) {
-            return ApiProblem.of(ProblemType.NO_LEADER, "There is no leader at present. Nothing was changed.");
+        if (found instanceof Identification.NotCaughtUp behind) {
+            return behind.storeTrouble()
+                    .map(why -> ApiProblem.of(ProblemType.STORE_UNAVAILABLE, "Nothing was changed. " + why))
+                    .orElseGet(() -> ApiProblem.of(
+                            ProblemType.NO_LEADER, "There is no leader at present. Nothing was changed."));
         }
         if (found instanceof Identification.Unavailable away) {
             return ApiProblem.of(ProblemType.COMPANY_LOGIN_AWAY, sentence(away.reason()));

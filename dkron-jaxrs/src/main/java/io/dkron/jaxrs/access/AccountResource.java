@@ -127,6 +127,7 @@ public class AccountResource {
     @POST
     @Path("logout")
     @Everybody
+    @NeedsNoLeader
     public CompletionStage<Response> logout(@Context HttpServletRequest http) {
         Call call = Call.of(http);
         CookieScope scope = CookieScope.of(http);

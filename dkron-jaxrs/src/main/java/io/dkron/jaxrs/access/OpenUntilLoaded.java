@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Also called while the accounts are not read, for a caller that nobody could identify. It must reveal no more than the health routes then. */
+/** Open to all callers until the accounts are read. Until then, it must reveal no more than the health routes do. */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface OpenUntilLoaded {}

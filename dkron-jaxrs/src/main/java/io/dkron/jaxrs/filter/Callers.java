@@ -8,7 +8,6 @@ import io.dkron.server.access.Identification;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Finds out who sends a request. {@code Authorization} counts first, then the session of the dashboard, then the client's
@@ -17,8 +16,6 @@ import java.util.Set;
  * @param certificates empty where they are not switched on
  */
 record Callers(Authentication accounts, Optional<ClientCertificates> certificates) {
-    private static final Set<String> READS = Set.of("GET", "HEAD", "OPTIONS");
-
     Callers {
         Objects.requireNonNull(accounts, "accounts");
         Objects.requireNonNull(certificates, "certificates");
@@ -27,9 +24,7 @@ record Callers(Authentication accounts, Optional<ClientCertificates> certificate
     /** @param from what the browser says about the page that sends the request */
     Identification of(HttpServletRequest request, OriginPolicy.Request from, String address) {
         Credentials shown = CredentialHeaders.read(request);
-        Identification found = READS.contains(request.getMethod())
-                ? accounts.identify(shown, address)
-                : accounts.identifyForChange(shown, address, Authentication.CATCH_UP_WAIT);
+        Identification found = accounts.identify(shown, address);
         if (certificates.isEmpty() || !(found instanceof Identification.Unknown) || isExplicit(shown)) {
             return found;
         }

@@ -5,7 +5,6 @@ import io.dkron.core.job.JobName;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.server.access.Authentication;
-import io.dkron.server.access.Identification;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.model.CatalogJob;
 import io.dkron.server.service.model.NotLoadedException;
@@ -51,8 +50,7 @@ final class JobReads {
     }
 
     private boolean isNoLongerAdmitted(Call call) {
-        return call.identification() instanceof Identification.Anybody
-                && !(accounts.recheckAnonymous(Duration.ZERO) instanceof Identification.Anybody);
+        return accounts.recheckRead(call.identification(), Duration.ZERO).isPresent();
     }
 
     private Optional<CatalogJob> wanted(Call call) {

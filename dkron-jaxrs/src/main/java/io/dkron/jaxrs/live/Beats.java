@@ -93,10 +93,7 @@ public class Beats {
     /** Ends the streams of those who may do something else now; they come back with what they have. */
     private void check() {
         streams.forEach((stream, reader) -> {
-            boolean holds = reader instanceof Identification.Known known
-                    ? access.authentication().holds(known)
-                    : !access.authentication().required();
-            if (!holds) {
+            if (!access.authentication().holds(reader)) {
                 stream.close();
             }
         });

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -44,7 +45,7 @@ public final class Call {
     private final Query query;
     private final String id;
     private final Optional<Server> server;
-    private final Optional<Deadlines.Stamp> afterStall;
+    private final Optional<Deadlines.Stamp> atArrival;
     private final Identification identification;
     private final String address;
 
@@ -53,11 +54,18 @@ public final class Call {
      *
      * @param lagging which answers are newer than this node's copy
      * @param deadlines stamps changes as they arrive
+     * @param caughtUp whether a change is admitted without waiting for this server's copy
      */
-    public record Server(LaggingAnswers lagging, Deadlines deadlines) {
+    public record Server(LaggingAnswers lagging, Deadlines deadlines, BooleanSupplier caughtUp) {
         public Server {
             Objects.requireNonNull(lagging, "lagging");
             Objects.requireNonNull(deadlines, "deadlines");
+            Objects.requireNonNull(caughtUp, "caughtUp");
+        }
+
+        /** Empty if the stamp can wait until the body is read. A stall or a wait for the copy must count towards the age. */
+        private Optional<Deadlines.Stamp> stampAtArrival() {
+            return Optional.of(deadlines.next()).filter(stamp -> stamp.afterStall() || !caughtUp.getAsBoolean());
         }
     }
 
@@ -88,8 +96,7 @@ public final class Call {
         id = header("Idempotency-Key")
                 .orElseGet(() -> changes() ? UUID.randomUUID().toString() : "");
         this.server = Objects.requireNonNull(server, "server");
-        afterStall =
-                server.filter(s -> changes()).map(s -> s.deadlines().next()).filter(Deadlines.Stamp::afterStall);
+        atArrival = server.filter(s -> changes()).flatMap(Server::stampAtArrival);
         this.identification = Objects.requireNonNull(identification, "identification");
         this.address = Objects.requireNonNull(address, "address");
     }
@@ -110,7 +117,7 @@ public final class Call {
         query = Query.parse(Optional.empty());
         id = "";
         server = Optional.empty();
-        afterStall = Optional.empty();
+        atArrival = Optional.empty();
         identification = NOBODY;
         address = "";
     }
@@ -211,7 +218,7 @@ public final class Call {
 
     /** The stamp of a change whose body is read by now. If its head was read after a stall, so may its body be old. */
     Deadlines.Stamp stamp() {
-        return afterStall.orElseGet(
+        return atArrival.orElseGet(
                 () -> server.orElseThrow(NotLoadedException::new).deadlines().next());
     }
 

@@ -9,15 +9,12 @@ import io.dkron.core.store.Keys;
 import io.dkron.core.store.Store;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /**
  * All accounts, in memory. Fed by the batches that are applied to this server's copy of the store, so a change counts on
@@ -30,7 +27,6 @@ public final class AccessDirectory implements BatchListener {
     private final Keys keys;
     private final Store copy;
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
-    private final CountDownLatch caughtUp = new CountDownLatch(1);
     private volatile Accounts accounts = new Accounts(Map.of());
     private volatile boolean loaded;
     private volatile boolean startedEmpty;
@@ -77,21 +73,6 @@ public final class AccessDirectory implements BatchListener {
     /** Whether the copy started empty and has received data since. It passes through the cluster's earlier states then. */
     boolean filledSinceStart() {
         return startedEmpty && changedSinceStart;
-    }
-
-    /** Reports that the copy has all that was stored before this server started. */
-    public void markCaughtUp() {
-        caughtUp.countDown();
-    }
-
-    /** Waits for {@link #markCaughtUp}. @return false if it did not come in time */
-    boolean awaitCaughtUp(Duration limit) {
-        try {
-            return caughtUp.getCount() == 0 || caughtUp.await(limit.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 
     Optional<Account> find(Account.Owner id) {

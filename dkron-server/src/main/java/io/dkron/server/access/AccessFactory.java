@@ -30,6 +30,7 @@ public final class AccessFactory {
     public static AccessService create(
             Settings settings,
             AccessDirectory directory,
+            CatchUpGate gate,
             SecretService jobSecrets,
             LeaderRoute leader,
             Executor workers) {
@@ -39,8 +40,8 @@ public final class AccessFactory {
                 .filter(name -> !name.isEmpty())
                 .map(name -> Authentication.fixedAdmin(name, password(settings), secrets));
         Optional<OidcLogin> company = OidcLoginFactory.create(settings, clock);
-        Authentication authentication =
-                new Authentication(directory, secrets, fixed, company, settings.mustLogIn(), clock, System::nanoTime);
+        Authentication authentication = new Authentication(
+                directory, gate, secrets, fixed, company, settings.mustLogIn(), clock, System::nanoTime);
         return new AccessService(
                 directory, authentication, secrets, nodeKey(settings, secrets), jobSecrets, leader, clock, workers);
     }

@@ -16,13 +16,14 @@ import java.util.function.LongSupplier;
 
 /** Finds out who sent a request. Answers from memory; only a password that it does not know yet takes long. Safe for many threads. */
 public final class Authentication {
-    /** How long a request waits for a server that has just started to catch up with the leader. */
+    /** How long a request waits for this server to catch up with the leader. */
     public static final Duration CATCH_UP_WAIT = Duration.ofSeconds(10);
 
     private static final String COMPANY = "oidc:"; // no account has a colon in its name
     private static final String LOG_IN = "this server requires a login";
 
     private final AccessDirectory directory;
+    private final CatchUpGate gate;
     private final Optional<Account> fixed;
     private final Optional<OidcLogin> company;
     private final boolean required;
@@ -38,6 +39,7 @@ public final class Authentication {
      */
     Authentication(
             AccessDirectory directory,
+            CatchUpGate gate,
             Secrets secrets,
             Optional<Account> fixed,
             Optional<OidcLogin> company,
@@ -45,6 +47,7 @@ public final class Authentication {
             InstantSource clock,
             LongSupplier nanoTime) {
         this.directory = directory;
+        this.gate = gate;
         this.fixed = fixed;
         this.company = company;
         this.required = required || fixed.isPresent() || company.isPresent();
@@ -92,32 +95,46 @@ public final class Authentication {
         return undecided ? new Identification.NotLoaded() : found;
     }
 
-    /**
-     * Who asks for a change. The leader trusts the answer, so it must not come from a copy that has not caught up since the
-     * start: a server that has just joined has no accounts yet, and one that was down may still have a revoked token.
-     *
-     * @param limit how long to wait for the copy
-     */
-    public Identification identifyForChange(Credentials credentials, String address, Duration limit) {
-        boolean caughtUp = directory.awaitCaughtUp(Duration.ZERO);
-        Identification found = identify(credentials, address);
-        if (caughtUp || !(found instanceof Identification.Anybody || found instanceof Identification.Known)) {
-            return found;
-        }
-        return directory.awaitCaughtUp(limit) ? identify(credentials, address) : new Identification.NotCaughtUp();
+    /** Whether a change is admitted without waiting for this server to catch up. */
+    public boolean isCaughtUp() {
+        return gate.isOpen();
+    }
+
+    /** Waits until this server's accounts are up to date. @return the refusal if they are not in time */
+    public Optional<Identification> awaitCatchUp(Duration limit) {
+        return gate.await(limit);
     }
 
     /**
-     * Whether {@link Identification.Anybody} may still have what was read for it. A server that joins replays the cluster's
-     * log, so it can have jobs before it has the accounts that protect them.
+     * Checks the caller of a change once the accounts are up to date, because the leader trusts this server's answer.
      *
-     * @param limit how long to wait for the end of that replay
+     * @return the refusal; empty if the change may go on
      */
-    public Identification recheckAnonymous(Duration limit) {
-        if (directory.filledSinceStart() && !directory.awaitCaughtUp(limit)) {
-            return new Identification.NotCaughtUp();
+    public Optional<Identification> recheckChange(Identification admitted, Duration limit) {
+        return gate.await(limit).or(() -> refusalIfRevoked(admitted));
+    }
+
+    /**
+     * Checks the caller of a read after the data were read, because they may be newer than the accounts that admitted it.
+     * An anonymous read also waits for a server that joins: its replay of the log brings jobs before their accounts.
+     *
+     * @return the refusal; empty if the caller may have the data
+     */
+    public Optional<Identification> recheckRead(Identification admitted, Duration limit) {
+        if (admitted instanceof Identification.Known known && known.until().isPresent()) {
+            return Optional.empty(); // it does not depend on the copy
         }
-        return required() ? new Identification.Unknown(LOG_IN) : new Identification.Anybody();
+        boolean replays =
+                admitted instanceof Identification.Anybody && directory.filledSinceStart() && !gate.hasEverOpened();
+        return replays ? recheckChange(admitted, limit) : refusalIfRevoked(admitted);
+    }
+
+    private Optional<Identification> refusalIfRevoked(Identification admitted) {
+        if (holds(admitted)) {
+            return Optional.empty();
+        }
+        return Optional.of(new Identification.Unknown(
+                admitted instanceof Identification.Known ? "the login was revoked, changed or has expired" : LOG_IN));
     }
 
     private Identification check(Credentials credentials, String address) {
@@ -133,17 +150,20 @@ public final class Authentication {
     }
 
     /** Whether what was shown still gives the caller what it had. */
-    public boolean holds(Identification.Known known) {
-        if (known.until().isPresent()) {
+    public boolean holds(Identification admitted) {
+        if (!(admitted instanceof Identification.Known known)) {
+            return !required();
+        } else if (known.until().isPresent()) {
             return clock.instant().isBefore(known.until().get());
         }
-        return known(known.shown()).filter(known.caller()::equals).isPresent();
+        return find(known.shown()).map(Account::secret).equals(Optional.of(known.secretHash()))
+                && known(known.shown()).filter(known.caller()::equals).isPresent();
     }
 
     /** Who comes from the company's login. */
     public static Identification.Known known(OidcUser person) {
         Account.Owner id = new Account.Owner(Kind.USER, COMPANY + person.name());
-        return new Identification.Known(new Caller(id.name(), person.grants()), id, Optional.of(person.ends()));
+        return new Identification.Known(new Caller(id.name(), person.grants()), id, person.ends());
     }
 
     /** Whether people of this name come from the company's login: they have sessions, but no account. */
@@ -165,7 +185,7 @@ public final class Authentication {
                 directory.withHash(Secrets.ofToken(text)).filter(found -> session == (found.kind() == Kind.SESSION));
         Optional<Caller> caller = account.flatMap(found -> known(found.id()));
         if (caller.isPresent()) {
-            return new Identification.Known(caller.get(), account.get().id());
+            return new Identification.Known(caller.get(), account.get());
         }
         return new Identification.Unknown(
                 session ? "the session is over; log in again" : "the token is unknown, revoked or expired");
@@ -208,7 +228,7 @@ public final class Authentication {
         Optional<Caller> caller =
                 result instanceof PasswordChecker.Right && account.isPresent() ? known(id) : Optional.empty();
         return caller.isPresent()
-                ? new Identification.Known(caller.get(), id)
+                ? new Identification.Known(caller.get(), account.get())
                 : new Identification.Unknown("name or password is wrong");
     }
 

@@ -90,8 +90,7 @@ public final class ClientCertificates {
             List<Grant> own = GroupGrant.of(grants, Set.of(name));
             if (!own.isEmpty()) {
                 Caller caller = new Caller(PREFIX + name, own);
-                return new Identification.Known(
-                        caller, new Account.Owner(Account.Kind.USER, caller.name()), Optional.of(end));
+                return new Identification.Known(caller, new Account.Owner(Account.Kind.USER, caller.name()), end);
             }
         }
         return new Identification.Refused(

@@ -13,19 +13,27 @@ public sealed interface Identification {
      * The caller is known.
      *
      * @param shown the user, token or session that it has shown
+     * @param secretHash of that account, which tells it from a later one of the same name; empty if there is no account
      * @param until when the company's login, or an authority for certificates, stops to vouch for the caller; empty if this
      *     cluster does so itself
      */
-    record Known(Caller caller, Account.Owner shown, Optional<Instant> until) implements Identification {
+    record Known(Caller caller, Account.Owner shown, String secretHash, Optional<Instant> until)
+            implements Identification {
         public Known {
             Objects.requireNonNull(caller, "caller");
             Objects.requireNonNull(shown, "shown");
+            Objects.requireNonNull(secretHash, "secretHash");
             Objects.requireNonNull(until, "until");
         }
 
         /** Somebody with an account. */
-        public Known(Caller caller, Account.Owner shown) {
-            this(caller, shown, Optional.empty());
+        public Known(Caller caller, Account shown) {
+            this(caller, shown.id(), shown.secret(), Optional.empty());
+        }
+
+        /** Somebody from the company's login, or with a certificate. */
+        public Known(Caller caller, Account.Owner shown, Instant until) {
+            this(caller, shown, "", Optional.of(until));
         }
 
         /** How the caller has proved it: {@code password}, {@code token}, {@code dashboard} or {@code certificate}. */
@@ -66,8 +74,12 @@ public sealed interface Identification {
     /** The server has not read its accounts yet, so it cannot tell. */
     record NotLoaded() implements Identification {}
 
-    /** The server has not reached a leader since its start, so its accounts may be out of date. */
-    record NotCaughtUp() implements Identification {}
+    /**
+     * The server does not follow a leader, so its accounts may be out of date.
+     *
+     * @param storeTrouble the cause, if that is its store
+     */
+    record NotCaughtUp(Optional<String> storeTrouble) implements Identification {}
 
     /** Too many wrong passwords came from there, or too many are being checked: try again after this time. */
     record Later(Duration pause) implements Identification {

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,16 +35,21 @@ class AuthenticationTest {
 
     private static final List<Grant> ADMIN = List.of(new Grant(Role.ADMIN, ""));
 
+    private static final Identification ANYBODY = new Identification.Anybody();
+    private static final Identification NOT_CAUGHT_UP = new Identification.NotCaughtUp(Optional.empty());
+
     private final Keys keys = new Keys("dkron");
     private final MemoryStore store = new MemoryStore();
     private final AccessDirectory directory = new AccessDirectory(keys, store);
     private final Secrets secrets = new Secrets();
     private Instant now = START;
     private long nanos;
+    private Optional<String> storeTrouble = Optional.empty();
+    private final CatchUpGate gate = new CatchUpGate(() -> nanos, () -> storeTrouble);
     private final Authentication authentication = authentication(Optional.empty(), false);
 
     private Authentication authentication(Optional<Account> fixed, boolean required) {
-        return new Authentication(directory, secrets, fixed, Optional.empty(), required, () -> now, () -> nanos);
+        return new Authentication(directory, gate, secrets, fixed, Optional.empty(), required, () -> now, () -> nanos);
     }
 
     private Account account(Kind kind, String name, String secret, Optional<Instant> expires, List<Grant> grants) {
@@ -75,10 +81,10 @@ class AuthenticationTest {
     @Test
     void nobodyIsAdmittedOrTurnedAwayBeforeTheAccountsAreRead() {
         AccessDirectory unread = new AccessDirectory(keys, store);
-        Authentication open =
-                new Authentication(unread, secrets, Optional.empty(), Optional.empty(), false, () -> now, () -> nanos);
+        Authentication open = new Authentication(
+                unread, gate, secrets, Optional.empty(), Optional.empty(), false, () -> now, () -> nanos);
         Authentication closed = new Authentication(
-                unread, secrets, Optional.of(anna()), Optional.empty(), true, () -> now, () -> nanos);
+                unread, gate, secrets, Optional.of(anna()), Optional.empty(), true, () -> now, () -> nanos);
         Credentials token = new Credentials.Token("dkron_stored", false);
         assertThat(open.identify(new Credentials.None(), "a")).isEqualTo(new Identification.NotLoaded());
         assertThat(closed.identify(token, "a")).isEqualTo(new Identification.NotLoaded());
@@ -90,41 +96,74 @@ class AuthenticationTest {
     }
 
     @Test
-    void aChangeIsNotAdmittedByACopyThatHasNotCaughtUp() {
-        assertThat(authentication.identifyForChange(new Credentials.None(), "a", Duration.ZERO))
-                .isEqualTo(new Identification.NotCaughtUp());
+    void p54AChangeIsAdmittedOnlyByACopyThatHasFollowedTheLeaderRecently() {
+        assertThat(authentication.recheckChange(ANYBODY, Duration.ZERO)).contains(NOT_CAUGHT_UP);
         put(anna());
-        assertThat(authentication.identifyForChange(ANNA, "a", Duration.ZERO))
-                .isEqualTo(new Identification.NotCaughtUp());
-        directory.markCaughtUp();
-        assertThat(authentication.identifyForChange(ANNA, "a", Duration.ZERO)).isInstanceOf(Identification.Known.class);
+        Identification anna = identify(ANNA);
+        assertThat(authentication.recheckChange(anna, Duration.ZERO)).contains(NOT_CAUGHT_UP);
+        gate.confirm();
+        nanos += Duration.ofSeconds(9).toNanos();
+        assertThat(authentication.recheckChange(anna, Duration.ZERO)).isEmpty();
+
+        nanos += Duration.ofSeconds(1).toNanos();
+        storeTrouble = Optional.of("No space left on device");
+        assertThat(authentication.recheckChange(anna, Duration.ZERO))
+                .contains(new Identification.NotCaughtUp(storeTrouble));
+        assertThat(authentication.recheckRead(anna, Duration.ZERO))
+                .as("an operator can still look at the server")
+                .isEmpty();
     }
 
     @Test
-    void anAnonymousReadOfAJoiningServerCountsOnlyOnceItHasCaughtUp() {
-        assertThat(authentication.recheckAnonymous(Duration.ZERO))
+    void p54AnAnonymousReadOfAJoiningServerCountsOnlyOnceItHasCaughtUp() {
+        assertThat(authentication.recheckRead(ANYBODY, Duration.ZERO))
                 .as("nothing to protect yet")
-                .isEqualTo(new Identification.Anybody());
+                .isEmpty();
         directory.applied(1, new Batch().put("dkron/jobs/older-than-the-accounts", new byte[1]), 1);
-        assertThat(authentication.recheckAnonymous(Duration.ZERO)).isEqualTo(new Identification.NotCaughtUp());
-        directory.markCaughtUp();
-        assertThat(authentication.recheckAnonymous(Duration.ZERO)).isEqualTo(new Identification.Anybody());
+        assertThat(authentication.recheckRead(ANYBODY, Duration.ZERO)).contains(NOT_CAUGHT_UP);
+        gate.confirm();
+        nanos += Duration.ofHours(1).toNanos();
+        assertThat(authentication.recheckRead(ANYBODY, Duration.ZERO)).isEmpty();
         put(anna());
-        assertThat(authentication.recheckAnonymous(Duration.ZERO)).isInstanceOf(Identification.Unknown.class);
+        assertThat(authentication.recheckRead(ANYBODY, Duration.ZERO)).containsInstanceOf(Identification.Unknown.class);
     }
 
     @Test
-    void aChangeThatWaitedIsJudgedByTheAccountsThatHaveArrived() throws Exception {
-        FutureTask<Identification> change = new FutureTask<>(
-                () -> authentication.identifyForChange(new Credentials.None(), "a", Duration.ofMinutes(1)));
-        Thread request = new Thread(change);
-        request.start();
-        while (request.isAlive() && request.getState() != Thread.State.TIMED_WAITING) {
-            Thread.onSpinWait();
-        }
+    void p54AReadIsWithheldIfItsAccountHasChangedSinceItWasAdmitted() {
         put(anna());
-        directory.markCaughtUp();
-        assertThat(change.get()).isInstanceOf(Identification.Unknown.class);
+        put(account(Kind.USER, "other", ANNAS_HASH, Optional.empty(), ADMIN));
+        Identification admitted = identify(ANNA);
+        List<Runnable> changes = List.of(
+                () -> remove(anna()),
+                () -> put(account(Kind.USER, "anna", "another hash", Optional.empty(), ADMIN)),
+                () -> put(account(Kind.USER, "anna", ANNAS_HASH, Optional.empty(), List.of(new Grant(Role.READ, "")))));
+        for (Runnable change : changes) {
+            put(anna());
+            assertThat(authentication.recheckRead(admitted, Duration.ZERO)).isEmpty();
+            change.run();
+            assertThat(authentication.recheckRead(admitted, Duration.ZERO))
+                    .containsInstanceOf(Identification.Unknown.class);
+        }
+    }
+
+    @Test
+    void p54ChangesThatWaitedAreJudgedByTheAccountsThatHaveArrivedAndOnlyAFewWait() throws Exception {
+        List<FutureTask<Optional<Identification>>> changes = new ArrayList<>();
+        for (int i = 0; i < CatchUpGate.MAX_WAITING; i++) {
+            changes.add(new FutureTask<>(() -> authentication.recheckChange(ANYBODY, Duration.ofMinutes(1))));
+            Thread request = new Thread(changes.get(i));
+            request.start();
+            while (request.isAlive() && request.getState() != Thread.State.TIMED_WAITING) {
+                Thread.onSpinWait();
+            }
+        }
+        assertThat(authentication.recheckChange(ANYBODY, Duration.ofMinutes(2))).contains(NOT_CAUGHT_UP);
+
+        put(anna());
+        gate.confirm();
+        for (FutureTask<Optional<Identification>> change : changes) {
+            assertThat(change.get()).containsInstanceOf(Identification.Unknown.class);
+        }
     }
 
     @Test
@@ -252,6 +291,7 @@ class AuthenticationTest {
                     .orThrow();
             Authentication here = new Authentication(
                     directory,
+                    gate,
                     secrets,
                     Optional.empty(),
                     OidcLoginFactory.create(settings, InstantSource.system()),

@@ -24,8 +24,15 @@ class TokenUsesTest {
     private final Keys keys = new Keys("dkron");
     private final AccessDirectory directory = new AccessDirectory(keys, new MemoryStore());
     private Instant now = HOUR.plusSeconds(600);
-    private final Authentication authentication =
-            new Authentication(directory, new Secrets(), Optional.empty(), Optional.empty(), true, () -> now, () -> 0);
+    private final Authentication authentication = new Authentication(
+            directory,
+            new CatchUpGate(() -> 0, Optional::empty),
+            new Secrets(),
+            Optional.empty(),
+            Optional.empty(),
+            true,
+            () -> now,
+            () -> 0);
     private final Account deploy = account(Kind.TOKEN, "deploy", HASH, Optional.empty());
 
     private static Account account(Kind kind, String name, String secret, Optional<Account.Owner> owner) {

@@ -15,6 +15,7 @@ import io.dkron.core.json.JsonOut;
 import io.dkron.core.time.ZoneData;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.access.NeedsNoLeader;
 import io.dkron.jaxrs.api.execution.ExecutionsResource;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
@@ -154,6 +155,7 @@ public class ClusterResource {
     @POST
     @Needs(Role.ADMIN)
     @Path("leave")
+    @NeedsNoLeader
     public CompletionStage<Response> leave(@Context HttpServletRequest http) {
         Call call = Call.of(http);
         history.note(Headers.request(call), new Subject("member", cluster.self().name()), "asked to leave");

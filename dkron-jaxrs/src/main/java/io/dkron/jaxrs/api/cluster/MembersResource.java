@@ -18,6 +18,7 @@ import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problems;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.access.ReadOnly;
 import io.dkron.jaxrs.api.maintenance.CordonsResource;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
@@ -102,6 +103,7 @@ public class MembersResource {
     @POST
     @Needs(Role.READ)
     @Path("match")
+    @ReadOnly
     public Response match(@Context HttpServletRequest http, InputStream body) {
         Call call = Call.of(http);
         if (call.query().flag("explain")) {

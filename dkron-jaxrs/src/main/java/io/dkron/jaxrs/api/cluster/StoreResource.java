@@ -3,6 +3,7 @@ package io.dkron.jaxrs.api.cluster;
 import io.dkron.core.access.Role;
 import io.dkron.core.engine.Outcome;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.access.NeedsNoLeader;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Rendered;
@@ -29,6 +30,7 @@ public class StoreResource {
     @POST
     @Needs(Role.ADMIN)
     @Path("accept-rollback")
+    @NeedsNoLeader
     public CompletionStage<Response> acceptRollback(@Context HttpServletRequest http) {
         Call call = Call.of(http);
         return Failures.answered(

@@ -6,6 +6,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.problem.Problem;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.access.ReadOnly;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.problem.AcceptsDryRun;
@@ -34,6 +35,7 @@ public class DeletionCheckResource {
     @POST
     @Needs(Role.EDIT)
     @AcceptsDryRun
+    @ReadOnly
     public CompletionStage<Response> check(@Context HttpServletRequest http, @PathParam("job") String job) {
         Call call = Call.of(http);
         if (call.query().flag("cascade")) {

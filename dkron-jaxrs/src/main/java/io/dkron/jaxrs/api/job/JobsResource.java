@@ -15,6 +15,7 @@ import io.dkron.core.job.VariableWarnings;
 import io.dkron.core.problem.Problem;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.access.ReadOnly;
 import io.dkron.jaxrs.api.schedule.Firings;
 import io.dkron.jaxrs.api.validation.Offers;
 import io.dkron.jaxrs.api.validation.PipelineChecker;
@@ -359,6 +360,7 @@ public class JobsResource {
     @Needs(Role.READ)
     @Path("validate")
     @AcceptsDryRun
+    @ReadOnly
     public CompletionStage<Response> validate(@Context HttpServletRequest http, InputStream body) {
         Call call = Call.of(http);
         byte[] bytes = Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY));

@@ -13,6 +13,7 @@ import io.dkron.core.queue.QueueSnapshot;
 import io.dkron.core.queue.QueueSnapshot.Holder;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.access.ReadOnly;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
@@ -150,6 +151,7 @@ public class PoolsResource {
     @Path("{name}/validate")
     @Needs(Role.ADMIN)
     @AcceptsDryRun
+    @ReadOnly
     public CompletionStage<Response> validate(
             @Context HttpServletRequest http, @PathParam("name") String name, InputStream body) {
         Call call = Call.of(http);

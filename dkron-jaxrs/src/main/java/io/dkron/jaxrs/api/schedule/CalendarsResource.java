@@ -11,6 +11,7 @@ import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.access.ReadOnly;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
@@ -148,6 +149,7 @@ public class CalendarsResource {
     @Path("{name}/validate")
     @Needs(Role.READ)
     @AcceptsDryRun
+    @ReadOnly
     public CompletionStage<Response> validate(
             @Context HttpServletRequest http, @PathParam("name") String name, InputStream body) {
         Call call = Call.of(http);

@@ -12,19 +12,20 @@ import jakarta.ws.rs.container.ContainerResponseFilter;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.ext.Provider;
 import java.lang.annotation.Annotation;
+import java.util.Optional;
 
 /**
- * Withholds the answer to an anonymous read if accounts have arrived since it was admitted. That happens on a server that
- * joins a cluster, and a backup or a consistent read even waits for it.
+ * Withholds the answer to a read if its caller has lost access since it was admitted. That happens on a server that catches
+ * up with its cluster, and a backup or a consistent read even waits for that.
  */
 @Provider
-public class AnonymousReadFilter implements ContainerResponseFilter {
-    private static final String MARK = AnonymousReadFilter.class.getName();
+public class ReadRecheckFilter implements ContainerResponseFilter {
+    private static final String MARK = ReadRecheckFilter.class.getName();
 
     @Inject
     private AccessService access;
 
-    /** Notes that the request was admitted only because there were no accounts. */
+    /** Notes that the request is a read, and was admitted. */
     static void mark(ContainerRequestContext request, Call call) {
         request.setProperty(MARK, call);
     }
@@ -34,10 +35,11 @@ public class AnonymousReadFilter implements ContainerResponseFilter {
         if (!(request.getProperty(MARK) instanceof Call call)) {
             return;
         }
-        Identification now = access.authentication().recheckAnonymous(Authentication.CATCH_UP_WAIT);
-        if (!(now instanceof Identification.Anybody)) {
+        Optional<Identification> refused =
+                access.authentication().recheckRead(call.identification(), Authentication.CATCH_UP_WAIT);
+        if (refused.isPresent()) {
             // Not thrown: the container maps only one exception for each request, and the answer may be a 404 already.
-            Response refusal = Failures.of(call, AccessCheck.refusal(now));
+            Response refusal = Failures.of(call, AccessCheck.refusal(refused.get()));
             response.setStatus(refusal.getStatus());
             response.setEntity(refusal.getEntity(), new Annotation[0], refusal.getMediaType());
             response.getHeaders().clear();

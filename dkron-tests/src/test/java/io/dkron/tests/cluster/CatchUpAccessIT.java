@@ -1,0 +1,178 @@
+package io.dkron.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.testing.WholeRun;
+import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Cluster;
+import io.dkron.tests.support.Node;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Access to a server whose copy of the accounts is behind the cluster's (protocol P54). */
+@WholeRun
+@ResourceLock(Cluster.ONE_AT_A_TIME)
+class CatchUpAccessIT {
+    @TempDir
+    Path base;
+
+    @Test
+    void anonymousClientsOfAJoiningServerGetNoDataAndChangeNothing() throws Exception {
+        ExecutorService clients = Executors.newCachedThreadPool();
+        try (Cluster cluster = Cluster.of(base, 1, 0, Optional.empty()).start();
+                Node joining = cluster.stranger(
+                        "s2", true, "--retry-join=" + cluster.leader().address())) {
+            Node first = cluster.leader();
+            first.api().save(Api.shell("payroll", "@manually", "true"));
+            String admin = adminLogin(first);
+            Api anonymous = new Api(joining.url());
+            joining.launch();
+
+            List<Future<List<Api.Answer>>> results = clients.invokeAll(
+                    List.of(
+                            untilRefused(() -> anonymous.post(
+                                    "/v1/jobs",
+                                    Api.shell("intruder", "@manually", "true").toString())),
+                            untilRefused(() -> anonymous.get("/v1/backup")),
+                            untilRefused(() -> anonymous.get("/v1/jobs/payroll")),
+                            untilRefused(() -> anonymous.get("/v1/jobs"))),
+                    5,
+                    TimeUnit.MINUTES);
+
+            for (Future<List<Api.Answer>> result : results.subList(0, 3)) {
+                assertThat(result.get()).extracting(Api.Answer::status).isSubsetOf(401, 404, 503);
+            }
+            assertThat(results.get(3).get()).extracting(Api.Answer::text).noneMatch(text -> text.contains("payroll"));
+            assertThat(first.api()
+                            .send("GET", "/v1/jobs/intruder", new byte[0], "Authorization", admin)
+                            .status())
+                    .isEqualTo(404);
+        } finally {
+            clients.shutdownNow();
+        }
+    }
+
+    @Test
+    void whatWasRevokedWhileAServerWasDownDoesNotWorkThere() throws Exception {
+        ExecutorService clients = Executors.newCachedThreadPool();
+        try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty()).start()) {
+            Node leader = cluster.leader();
+            Node away = cluster.followers().get(0);
+            String admin = adminLogin(leader);
+            String old = "Bearer "
+                    + send(leader, admin, "POST", "/v1/tokens", "{'name':'old','grants':['admin']}")
+                            .json()
+                            .path("token")
+                            .asText();
+            send(leader, admin, "PUT", "/v1/users/anna", "{'password':'the old password','grants':['admin']}");
+            send(away, admin, "GET", "/v1/jobs?consistent", "");
+            away.terminate();
+            send(leader, admin, "DELETE", "/v1/tokens/old", "");
+            send(leader, admin, "PUT", "/v1/users/anna", "{'password':'the new password'}");
+            Api api = new Api(away.url());
+            String job = Api.shell("intruder", "@manually", "true").toString();
+            away.launch();
+
+            List<Future<List<Api.Answer>>> results = clients.invokeAll(
+                    List.of(
+                            untilRefused(() -> api.post("/v1/jobs", job, "Authorization", old)),
+                            untilRefused(() -> api.send("GET", "/v1/backup", new byte[0], "Authorization", old)),
+                            untilRefused(
+                                    () -> api.send("GET", "/v1/jobs?consistent", new byte[0], "Authorization", old)),
+                            untilRefused(() ->
+                                    api.post("/v1/login", "{\"name\":\"anna\",\"password\":\"the old password\"}"))),
+                    5,
+                    TimeUnit.MINUTES);
+
+            for (Future<List<Api.Answer>> result : results) {
+                assertThat(result.get()).extracting(Api.Answer::status).isSubsetOf(401, 404, 503);
+            }
+            assertThat(send(leader, admin, "GET", "/v1/jobs", "").json()).isEmpty();
+        } finally {
+            clients.shutdownNow();
+        }
+    }
+
+    @Test
+    void aRollbackCanBeAcceptedOnAServerThatHasNotLedSinceItsStart() throws Exception {
+        try (Cluster cluster = Cluster.of(base, 1, 0, Optional.empty()).start()) {
+            Node server = cluster.leader();
+            server.terminate();
+            shell(server.data(), "mkdir ../old && cp -a store raft ../old");
+            server.start().api().save(Api.shell("later", "@manually", "true"));
+            server.api().post("/v1/jobs/later/run"); // the agent's journal now knows the higher term
+            server.terminate();
+            shell(server.data(), "rm -r store raft && mv ../old/* .");
+            server.launch();
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(4))
+                    .ignoreException(UncheckedIOException.class)
+                    .until(() -> server.api().get("/health/ready").text().contains("went back in time"));
+
+            assertThat(server.api().post("/v1/store/accept-rollback").status()).isEqualTo(200);
+
+            assertThat(server.awaitReady().api().get("/v1/jobs").json()).isEmpty();
+        }
+    }
+
+    private static void shell(Path directory, String command) throws Exception {
+        assertThat(new ProcessBuilder("sh", "-c", command)
+                        .directory(directory.toFile())
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    /** Creates the first account. @return its {@code Authorization} header */
+    private static String adminLogin(Node server) throws IOException {
+        String key = Files.readString(server.data().resolve("access.key")).strip();
+        return "Bearer "
+                + send(server, "Bearer " + key, "POST", "/v1/access/init", "")
+                        .json()
+                        .path("token")
+                        .asText();
+    }
+
+    /** @param body JSON with single quotes */
+    private static Api.Answer send(Node server, String login, String method, String path, String body) {
+        byte[] json = body.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+        Api.Answer answer = server.api().send(method, path, json, "Authorization", login);
+        assertThat(answer.status()).as(answer.toString()).isBetween(200, 299);
+        return answer;
+    }
+
+    /** All answers up to the first 401. */
+    private static Callable<List<Api.Answer>> untilRefused(Supplier<Api.Answer> request) {
+        return () -> {
+            List<Api.Answer> answers = new ArrayList<>();
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(4))
+                    .pollInterval(Duration.ofMillis(10))
+                    .pollInSameThread()
+                    .ignoreException(UncheckedIOException.class) // the port is not open yet
+                    .until(() -> {
+                        Api.Answer answer = request.get();
+                        answers.add(answer);
+                        return answer.status() == 401;
+                    });
+            return answers;
+        };
+    }
+}
