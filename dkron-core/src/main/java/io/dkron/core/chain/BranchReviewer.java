@@ -62,12 +62,7 @@ public record BranchReviewer(
     }
 
     private Optional<StepReason> whyNot(JobDefinition job, ChainStep step) {
-        Map<String, String> inherited = new TreeMap<>(run.origin().params());
-        inherited
-                .keySet()
-                .removeIf(name -> job.get(JobFields.PARAMS).stream()
-                        .noneMatch(own -> own.inherit() && own.name().equals(name)));
-        return new BranchRule(job, endsFor(job, step)).whyNot(inherited);
+        return new BranchRule(job, endsFor(job, step)).whyNotAfter(run.origin().params());
     }
 
     private Map<JobName, ParentEnd> endsFor(JobDefinition job, ChainStep step) {

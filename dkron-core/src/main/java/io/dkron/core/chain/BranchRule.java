@@ -10,6 +10,7 @@ import io.dkron.core.job.ValueCondition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Judges {@code when} for a job that is about to start (protocol P52). Pure.
@@ -38,7 +39,7 @@ public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
     }
 
     /** A result that is too large to judge fails the job later, for that reason. */
-    static boolean holds(Need need, ParentEnd end) {
+    public static boolean holds(Need need, ParentEnd end) {
         return end.oversized()
                 || (need.when().missingKey(end.result()).isEmpty()
                         && need.when().differingKey(end.result()).isEmpty());
@@ -67,6 +68,16 @@ public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
         }
         Need first = unmet.get(0);
         return differing(first.when(), ends.get(first.job()).result(), List.of(first.job()));
+    }
+
+    /** As {@link #whyNot}, with the values that the job inherits from these of its chain run. */
+    public Optional<StepReason> whyNotAfter(Map<String, String> chainParams) {
+        Map<String, String> inherited = new TreeMap<>(chainParams);
+        inherited
+                .keySet()
+                .removeIf(name -> job.get(JobFields.PARAMS).stream()
+                        .noneMatch(own -> own.inherit() && own.name().equals(name)));
+        return whyNot(inherited);
     }
 
     /** A value that breaks the job's rules must fail its run, and not pass for another branch. */

@@ -1,6 +1,7 @@
 package io.dkron.core.verdict;
 
 import io.dkron.core.chain.BranchRule;
+import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
@@ -9,6 +10,7 @@ import io.dkron.core.job.Join;
 import io.dkron.core.job.Need;
 import io.dkron.core.outcome.OutcomeRecord;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,11 +71,28 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
         return all().anyMatch(Verdict::isUntaken);
     }
 
-    /** Whether the job could only follow branches that were not taken. A handler is never cut off that way. */
-    boolean areDeadEnds() {
-        return hasUntaken()
-                && all().allMatch(Verdict::isUntaken)
-                && job.definition().needs().stream().allMatch(need -> need.on() == Need.Outcome.SUCCESS);
+    /** The untaken branches that keep the job from running. A handler is never cut off that way. */
+    List<Verdict> deadEnds() {
+        List<Need> needs = job.definition().needs();
+        if (fulfilment() != Fulfilment.NOT_NEEDED
+                || needs.stream().anyMatch(need -> need.on() != Need.Outcome.SUCCESS)) {
+            return List.of();
+        }
+        boolean noneTaken =
+                needs.stream().flatMap(need -> last(need.job()).stream()).allMatch(Verdict::isUntaken);
+        return needs.stream()
+                .filter(need -> noneTaken || !(need.optional() || needsAny()))
+                .flatMap(need -> last(need.job()).stream())
+                .filter(Verdict::isUntaken)
+                .toList();
+    }
+
+    /** The ends by which the leader would judge {@code when}. An earlier run of a parent that was left out since is none. */
+    Map<JobName, ParentEnd> ends() {
+        Map<JobName, ParentEnd> ends = new HashMap<>();
+        met().filter(parent -> parent.state() != VerdictState.NOT_NEEDED)
+                .forEach(parent -> parent.end().ifPresent(end -> ends.put(parent.job(), end)));
+        return ends;
     }
 
     /** Whether the decision not to run the job was about an untaken branch, and nothing above has outdated it. */

@@ -8,7 +8,6 @@ import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ResumePlan;
 import io.dkron.core.chain.StepReason;
-import io.dkron.core.chain.StepState;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -196,27 +195,35 @@ public final class RepairPlanner {
                             ? "it was cancelled, and runs only if you include cancelled instants"
                             : "it may have run already, and runs only if you include unknown instants");
         }
-        Optional<Verdict> deadEnd = edits.deadEnd(job, verdict, parents);
-        if (deadEnd.isPresent()) {
-            return Optional.of(whereToBegin(deadEnd.get(), "takes no branch since the pipeline was edited"));
+        Optional<String> cutOff = whyCutOff(job, verdict, parents);
+        if (cutOff.isPresent()) {
+            return cutOff;
         } else if (isBlocked(job, verdict, parents)) {
             return Optional.of(whyBlocked(job, verdict, parents));
         } else if (parentsDiffer(job, verdict, parents)) {
             return Optional.of(
                     "its parents ran with different values of an inherited parameter; run all with the same");
         }
-        return whyKeyIsMissing(job, verdict, parents)
+        return whyKeyIsMissing(verdict, parents)
                 .or(() -> whyNotStartable(job))
                 .or(() -> Optional.ofNullable(scopes.withheld().get(verdict)))
                 .or(() -> start(job, verdict, parents));
     }
 
+    private Optional<String> whyCutOff(Job job, Verdict verdict, ParentVerdicts parents) {
+        String fault = "takes no branch since the pipeline was edited";
+        List<Verdict> deadEnds = edits.deadEnds(job, verdict, parents);
+        if (deadEnds.size() == 1) {
+            return Optional.of(whereToBegin(deadEnds.get(0), fault));
+        }
+        return deadEnds.isEmpty() && !edits.isLeftOutByParameters(job, verdict, parents)
+                ? Optional.empty()
+                : Optional.of("its stored input " + fault + "; to run the pipeline again: " + runCommand(verdict));
+    }
+
     /** Only if the leader has failed the job for that, since with {@code join: any} another parent may do. */
-    private Optional<String> whyKeyIsMissing(Job job, Verdict verdict, ParentVerdicts parents) {
-        return verdicts.index()
-                .of(job)
-                .find(verdict.unit())
-                .flatMap(JobOutcomes.UnitRecords::decision)
+    private Optional<String> whyKeyIsMissing(Verdict verdict, ParentVerdicts parents) {
+        return verdicts.decisionOf(verdict)
                 .filter(decision -> decision.reason().code().equals(StepReason.MISSING_KEY))
                 .flatMap(decision -> parents.missingKey())
                 .map(missing -> whereToBegin(missing.getKey(), "lacks the key " + missing.getValue()));
@@ -317,13 +324,17 @@ public final class RepairPlanner {
         return "the result of " + parent.job() + " " + fault + "; to run that again: "
                 + parent.chainRun()
                         .map(id -> "dkron chain resume " + id + " --from " + parent.job())
-                        .orElse("dkron job run "
-                                + verdicts.source().graph().roots(parent.job()).stream()
-                                        .filter(root -> caller.may(Role.READ, root.definition()))
-                                        .map(Job::name)
-                                        .findFirst()
-                                        .orElse(parent.job())
-                                + " --at " + parent.at());
+                        .orElseGet(() -> runCommand(parent));
+    }
+
+    /** Runs the work again from a first job. */
+    private String runCommand(Verdict work) {
+        JobName first = verdicts.source().graph().roots(work.job()).stream()
+                .filter(root -> caller.may(Role.READ, root.definition()))
+                .map(Job::name)
+                .findFirst()
+                .orElse(work.job());
+        return "dkron job run " + first + " --at " + work.at();
     }
 
     private Optional<String> resume(ChainRunSteps chain, Verdict verdict) {
@@ -333,8 +344,8 @@ public final class RepairPlanner {
         if (chain.steps().values().stream().anyMatch(step -> isUnwanted(step, chain.run()))) {
             return Optional.of("resuming its chain run would also start a job that is cancelled, unknown or under way");
         }
-        if (chain.steps().values().stream().anyMatch(step -> wouldBeDropped(step, chain.run()))) {
-            return Optional.of("resuming its chain run would leave out a failed job whose condition was edited");
+        if (chain.steps().values().stream().anyMatch(step -> wouldBeDropped(step, chain))) {
+            return Optional.of("resuming its chain run would leave out an undone job whose condition was edited");
         }
         add(chain, false, verdict);
         return Optional.empty();
@@ -346,17 +357,23 @@ public final class RepairPlanner {
                 .add(verdict);
     }
 
-    private boolean wouldBeDropped(ChainStep step, ChainRun chain) {
-        return step.state() == StepState.FAILED
-                && verdicts.source()
-                        .graph()
-                        .jobs()
-                        .apply(step.job())
-                        .flatMap(job -> {
-                            Verdict verdict = verdicts.of(job, chain);
-                            return edits.deadEnd(job, verdict, verdicts.parentsOf(job, verdict.unit()));
-                        })
-                        .isPresent();
+    private boolean wouldBeDropped(ChainStep step, ChainRunSteps chain) {
+        Optional<Job> job = verdicts.source().graph().jobs().apply(step.job());
+        if (job.isEmpty() || !ResumePlan.isResumable(step)) {
+            return false;
+        }
+        Verdict verdict = verdicts.of(job.get(), chain.run());
+        return whyCutOff(job.get(), verdict, verdicts.parentsOf(job.get(), verdict.unit()))
+                        .isPresent()
+                && !followsRestart(step, chain);
+    }
+
+    /** Then it gets new input, as in any rerun. */
+    private boolean followsRestart(ChainStep step, ChainRunSteps chain) {
+        return verdicts.source().withAncestors(List.of(step.job())).stream()
+                .filter(above -> !above.name().equals(step.job()))
+                .flatMap(above -> chain.stepOf(above).stream())
+                .anyMatch(ResumePlan::isResumable);
     }
 
     /** A resume starts all steps that did not succeed, unless a later run has. */

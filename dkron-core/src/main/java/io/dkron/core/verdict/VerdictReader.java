@@ -232,6 +232,7 @@ public final class VerdictReader {
                                     .flatMap(former -> above(former, job, unit).stream())
                                     .toList(),
                     () -> enablers(parents),
+                    this::decisionOf,
                     missOf(job, unit),
                     backfillsOf(job, unit),
                     index::chainRun,
@@ -362,6 +363,11 @@ public final class VerdictReader {
             });
         }
         return List.copyOf(runs);
+    }
+
+    /** The last decision not to run that work. */
+    Optional<OutcomeRecord> decisionOf(Verdict verdict) {
+        return index.of(jobOf(verdict)).find(verdict.unit()).flatMap(JobOutcomes.UnitRecords::decision);
     }
 
     Job jobOf(Verdict verdict) {

@@ -24,6 +24,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
     /**
      * @param used see {@link StalenessRule#above}
      * @param enablers the runs above that meet the job's conditions, also through jobs that were added since
+     * @param decisions the last decision not to run the work of a parent's verdict
      * @param backfills for each one that has yet to start the unit, whether it starts the followers too
      * @param chains a chain run by its id, if it is kept
      * @param followersRanWithout whether a follower has done that work before it followed the job
@@ -35,6 +36,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
             ParentVerdicts parents,
             Function<JobName, List<Verdict>> used,
             Supplier<List<OutcomeRecord>> enablers,
+            Function<Verdict, Optional<OutcomeRecord>> decisions,
             Optional<MissedFirings> miss,
             List<Boolean> backfills,
             Function<String, Optional<ChainRun>> chains,
@@ -241,12 +243,22 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                 .filter(decision -> decision.state() == StepState.NOT_REACHED
                         && !decision.end().isNotNeeded()
                         && decision.reason().code().equals(StepReason.CONDITION)
-                        && own.unit().span().isEmpty()
-                        && facts.parents().areDeadEnds())
+                        && wereDeadEndsBefore(decision))
                 .map(decision -> unlessRestored(decision, VerdictState.NOT_REACHED, StepReason.CONDITION))
                 .orElseGet(() -> verdict(
                         VerdictState.NOT_NEEDED,
                         facts.parents().hasUntaken() ? StepReason.WHEN : StepReason.CONDITION));
+    }
+
+    /** If nothing has happened above since the decision, only an edit can have cut the job off. */
+    private boolean wereDeadEndsBefore(OutcomeRecord decision) {
+        List<Verdict> deadEnds = facts.parents().deadEnds();
+        Stream<OutcomeRecord> above = Stream.concat(
+                deadEnds.stream().flatMap(parent -> facts.decisions().apply(parent).stream()),
+                facts.parents().met().flatMap(parent -> parent.run().stream()));
+        return !deadEnds.isEmpty()
+                && above.noneMatch(
+                        each -> each.stamp().at().isAfter(decision.stamp().at()));
     }
 
     /**

@@ -257,17 +257,18 @@ final class BranchSimulation {
         follow(day, "repair", plan.startedJobs().isEmpty() ? withoutMissingKeys(day, undone) : undone, false);
     }
 
-    /** The failed steps whose condition no longer has the value of their parent. */
+    /** The failed steps whose condition no longer has the value of their parent or of the parameter. */
     private List<String> failedAndNowLeftOut(int day) {
         BranchModel model = days.get(day);
         return model.jobs(State::hasFailed).stream()
-                .filter(job -> steps.get(job).edges().stream()
-                        .anyMatch(edge -> !edge.modes().isEmpty()
-                                && model.cells
-                                        .get(edge.parent())
-                                        .mode()
-                                        .filter(mode -> !edge.modes().contains(mode))
-                                        .isPresent()))
+                .filter(job -> steps.get(job).onlyDry().equals(Optional.of(!dry))
+                        || steps.get(job).edges().stream()
+                                .anyMatch(edge -> !edge.modes().isEmpty()
+                                        && model.cells
+                                                .get(edge.parent())
+                                                .mode()
+                                                .filter(mode -> !edge.modes().contains(mode))
+                                                .isPresent()))
                 .toList();
     }
 

@@ -15,8 +15,10 @@ import org.junit.jupiter.api.Test;
 /** {@code -Ddkron.branch.seeds=N} tries more seeds. */
 @Tag("slow")
 class BranchSimulationTest {
-    /** Two stale siblings, of which only one still has its chain run. */
-    private static final long RARE_SEED = 980_069;
+    private static final List<Long> RARE_SEEDS = List.of(
+            91L, // a failed handler with an edited condition, below a failed first job
+            292L, // an optional parent that was left out after it had run
+            980_069L); // two stale siblings, of which only one still has its chain run
 
     @Test
     void p52EachStepStartsStopsAndCountsAsTheModelSays() {
@@ -33,7 +35,9 @@ class BranchSimulationTest {
             seen.addAll(simulation.seen);
         }
 
-        seeds.assertThatCode(new BranchSimulation(RARE_SEED)::run).doesNotThrowAnyException();
+        RARE_SEEDS.forEach(seed -> seeds.assertThatCode(new BranchSimulation(seed)::run)
+                .as("seed " + seed)
+                .doesNotThrowAnyException());
         seeds.assertAll();
         int early = Collections.frequency(finished, false);
         System.out.println("seeds that ended early: " + early);

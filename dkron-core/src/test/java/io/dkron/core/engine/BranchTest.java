@@ -1,7 +1,6 @@
 package io.dkron.core.engine;
 
 import static io.dkron.core.engine.PipelineBench.daily;
-import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.access.Caller;
@@ -13,45 +12,16 @@ import io.dkron.core.feature.Feature;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.JobFeatures;
 import io.dkron.core.verdict.RepairPlan;
-import io.dkron.core.verdict.Verdict;
-import io.dkron.core.verdict.VerdictState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@link BranchSimulation} covers the combinations. These are the cases that it leaves out, and what people are told. */
-class BranchTest {
-    private final VerdictBench pipeline = new VerdictBench();
-    private final RunBench runs = pipeline.days.runs;
-    private final ChainBench chains = pipeline.chains;
-    private final Bench bench = pipeline.bench;
-
-    private void passUntil(int day, int hour) {
-        bench.pass(Duration.between(bench.now, march(day, hour)));
-    }
-
-    private String verdict(String job) {
-        Verdict verdict = pipeline.verdict(job, 2);
-        return (verdict.state().text() + " " + verdict.reason()).strip();
-    }
-
-    private static String when(String mode) {
-        return "'needs':[{'job':'extract','when':{'mode':'" + mode + "'}}]";
-    }
-
-    private void branches(String... extract) {
-        runs.save("extract", extract.length == 0 ? daily(2) : daily(2) + "," + extract[0]);
-        runs.save("left", when("all"), "'expect':{'done_by':'05:00'}");
-        runs.save("right", when("new"), "'expect':{'done_by':'05:00'}");
-        runs.save("join", "'needs':[{'job':'left','optional':true},{'job':'right','optional':true}]");
-        passUntil(2, 2);
-    }
-
+class BranchTest extends BranchFixture {
     @Test
     void p52AnUntakenBranchShowsItsValueToReadersOfTheParentAndMeetsItsDeadline() {
         branches();
@@ -129,123 +99,6 @@ class BranchTest {
         assertThat(pipeline.repair(2, 2)).isEmpty();
     }
 
-    private void assertOnlyARerunOfExtractRepairs(String... undone) {
-        RepairPlan plan = pipeline.plan(2, 2, Caller.SYSTEM);
-        assertThat(plan.starts()).isEmpty();
-        assertThat(plan.left())
-                .anyMatch(left ->
-                        left.why().contains("takes no branch") && left.why().contains("--from extract"));
-        assertThat(pipeline.repair(2, 2)).isEmpty();
-        assertThat(undone).allMatch(job -> pipeline.verdict(job, 2).state().needsRepair());
-
-        pipeline.resume(chains.newest(), "extract");
-        chains.succeed("extract", Map.of("mode", "new"));
-        chains.succeed("right");
-        chains.succeed("join");
-        assertThat(verdict("join")).isEqualTo("success");
-    }
-
-    @Test
-    void p52ARepairDoesNotDropAFailedBranchWhoseValueWasRenamed() {
-        branches();
-        runs.save("publish", "'parent_job':'extract'");
-        chains.succeed("extract", Map.of("mode", "all"));
-        chains.fail("left", 1);
-        chains.fail("publish", 1);
-        runs.save("left", when("everything"));
-
-        assertOnlyARerunOfExtractRepairs("left", "join");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"left", "join"})
-    void p52RemovingTheBranchThatWasTakenDoesNotCompleteTheDay(String failed) {
-        branches();
-        chains.succeed("extract", Map.of("mode", "all"));
-        if (failed.equals("join")) {
-            chains.succeed("left");
-        }
-        chains.fail(failed, 1);
-        runs.save("join", "'needs':[{'job':'right','optional':true}]");
-        bench.delete("left", false);
-
-        assertOnlyARerunOfExtractRepairs("join");
-    }
-
-    @Test
-    void p52AResumeStillLeavesOutAFailedStepWhoseConditionWasEdited() {
-        branches();
-        chains.succeed("extract", Map.of("mode", "all"));
-        chains.fail("left", 1);
-        runs.save("left", when("everything"));
-
-        assertThat(branchWarnings()).singleElement().asString().contains("left is left out");
-        assertThat(pipeline.during(() -> pipeline.resume(chains.newest()))).isEmpty();
-
-        assertThat(verdict("join")).isEqualTo("not_needed when");
-    }
-
-    private void renameLeft(String mode) {
-        bench.pass(Duration.ofSeconds(2));
-        runs.save("rates", when(mode));
-        runs.save("join", "'needs':[{'job':'rates','optional':true},{'job':'right','optional':true}]");
-        bench.delete("left", false);
-    }
-
-    @Test
-    void p52ARepairDoesNotDropTheJoinOfAFailedBranchThatWasRenamedWithItsValue() {
-        branches();
-        chains.succeed("extract", Map.of("mode", "all"));
-        chains.fail("left", 1);
-        renameLeft("everything");
-
-        assertOnlyARerunOfExtractRepairs("join");
-    }
-
-    @Test
-    void aRenamedStepThatHadFailedIsRepaired() {
-        branches();
-        chains.succeed("extract", Map.of("mode", "all"));
-        chains.fail("left", 1);
-        renameLeft("all");
-
-        assertThat(pipeline.repair(2, 2)).containsExactly("rates 03-02", "join 03-02");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aRenamedStepThatHadSucceededIsRepeatedOnlyOnRequest(boolean expired) {
-        branches();
-        chains.succeed("extract", Map.of("mode", "all"));
-        chains.succeed("left");
-        chains.fail("join", 1);
-        renameLeft("all");
-        if (expired) {
-            new StoreEditor(bench).expireChainRuns();
-        }
-
-        assertThat(pipeline.plan(2, 2, Caller.SYSTEM).left())
-                .singleElement()
-                .matches(left -> left.why().contains("include added"));
-        assertThat(pipeline.repair(2, 2)).isEmpty();
-        assertThat(pipeline.repair(2, 2, VerdictState.NOT_NEEDED)).containsExactly("rates 03-02", "join 03-02");
-    }
-
-    @Test
-    void aNewBranchThatIsNotTakenDoesNotHoldUpARepair() {
-        branches();
-        chains.succeed("extract", Map.of("mode", "all"));
-        chains.succeed("left");
-        chains.fail("join", 1);
-        bench.pass(Duration.ofSeconds(2));
-        runs.save("rates", when("other"));
-        runs.save(
-                "join",
-                "'needs':[{'job':'left','optional':true},{'job':'right','optional':true},{'job':'rates','optional':true}]");
-
-        assertThat(pipeline.repair(2, 2)).containsExactly("join 03-02");
-    }
-
     private static String afterPrepare(String mode) {
         return "'needs':[{'job':'extract','when':{'mode':'" + mode + "'}},{'job':'prepare'}]";
     }
@@ -300,10 +153,6 @@ class BranchTest {
         assertThat(bench.orders).isEmpty();
         assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
         assertThat(chains.step("right").status().isNotNeeded()).isTrue();
-    }
-
-    private List<String> branchWarnings() {
-        return pipeline.explainer().branchWarnings(chains.stored.records(chains.newest()), Optional.empty());
     }
 
     @ParameterizedTest

@@ -1,0 +1,340 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.engine.PipelineBench.daily;
+import static io.dkron.core.engine.PipelineBench.march;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.access.Caller;
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.verdict.RepairPlan;
+import io.dkron.core.verdict.VerdictState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Repairs of days whose pipeline was edited since. */
+class BranchEditTest extends BranchFixture {
+    private void takeLeft() {
+        branches();
+        chains.succeed("extract", Map.of("mode", "all"));
+    }
+
+    private void assertLeftUndone(String command, String... undone) {
+        RepairPlan plan = pipeline.plan(2, 2, Caller.SYSTEM);
+        assertThat(plan.starts()).isEmpty();
+        assertThat(plan.left())
+                .anyMatch(left ->
+                        left.why().contains("takes no branch") && left.why().contains(command));
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+        assertThat(undone).allMatch(job -> pipeline.verdict(job, 2).state().needsRepair());
+    }
+
+    private void assertOnlyARerunOfExtractRepairs(String... undone) {
+        assertLeftUndone("--from extract", undone);
+
+        pipeline.resume(pipeline.days.chain("extract", march(2, 2)), "extract");
+        chains.succeed("extract", Map.of("mode", "new"));
+        chains.succeed("right");
+        chains.succeed("join");
+        assertThat(verdict("join")).isEqualTo("success");
+    }
+
+    @Test
+    void p52ARepairDoesNotDropAFailedBranchWhoseValueWasRenamed() {
+        branches();
+        runs.save("publish", "'parent_job':'extract'");
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.fail("left", 1);
+        chains.fail("publish", 1);
+        runs.save("left", when("everything"));
+
+        assertOnlyARerunOfExtractRepairs("left", "join");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"left", "join"})
+    void p52RemovingTheBranchThatWasTakenDoesNotCompleteTheDay(String failed) {
+        takeLeft();
+        if (failed.equals("join")) {
+            chains.succeed("left");
+        }
+        chains.fail(failed, 1);
+        runs.save("join", "'needs':[{'job':'right','optional':true}]");
+        bench.delete("left", false);
+
+        assertOnlyARerunOfExtractRepairs("join");
+    }
+
+    @Test
+    void p52AResumeStillLeavesOutAFailedStepWhoseConditionWasEdited() {
+        takeLeft();
+        chains.fail("left", 1);
+        runs.save("left", when("everything"));
+
+        assertThat(branchWarnings()).singleElement().asString().contains("left is left out");
+        assertThat(pipeline.during(() -> pipeline.resume(chains.newest()))).isEmpty();
+
+        assertThat(verdict("join")).isEqualTo("not_needed when");
+    }
+
+    private void renameLeft(String mode) {
+        bench.pass(Duration.ofSeconds(2));
+        runs.save("rates", when(mode));
+        runs.save("join", "'needs':[{'job':'rates','optional':true},{'job':'right','optional':true}]");
+        bench.delete("left", false);
+    }
+
+    @Test
+    void p52ARepairDoesNotDropTheJoinOfAFailedBranchThatWasRenamedWithItsValue() {
+        takeLeft();
+        chains.fail("left", 1);
+        renameLeft("everything");
+
+        assertOnlyARerunOfExtractRepairs("join");
+    }
+
+    @Test
+    void aRenamedStepThatHadFailedIsRepaired() {
+        takeLeft();
+        chains.fail("left", 1);
+        renameLeft("all");
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("rates 03-02", "join 03-02");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRenamedStepThatHadSucceededIsRepeatedOnlyOnRequest(boolean expired) {
+        takeLeft();
+        chains.succeed("left");
+        chains.fail("join", 1);
+        renameLeft("all");
+        if (expired) {
+            new StoreEditor(bench).expireChainRuns();
+        }
+
+        assertThat(pipeline.plan(2, 2, Caller.SYSTEM).left())
+                .singleElement()
+                .matches(left -> left.why().contains("include added"));
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+        assertThat(pipeline.repair(2, 2, VerdictState.NOT_NEEDED)).containsExactly("rates 03-02", "join 03-02");
+    }
+
+    @Test
+    void aNewBranchThatIsNotTakenDoesNotHoldUpARepair() {
+        takeLeft();
+        chains.succeed("left");
+        chains.fail("join", 1);
+        bench.pass(Duration.ofSeconds(2));
+        runs.save("rates", when("other"));
+        runs.save(
+                "join",
+                "'needs':[{'job':'left','optional':true},{'job':'right','optional':true},{'job':'rates','optional':true}]");
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("join 03-02");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"left,--from left", "rates,dkron job run extract --at 2026-03-02T02:00:00Z"})
+    void p52ARepairDoesNotDropAFailedJoinOfAnyParentWhoseValueWasRenamed(String starter, String command) {
+        runs.save("extract", daily(2));
+        runs.save("left", "'parent_job':'extract'");
+        runs.save("rates", "'parent_job':'extract'");
+        String needs = "'join':'any','needs':[{'job':'left','when':{'mode':'M'}},{'job':'rates','when':{'mode':'M'}}]";
+        runs.save("join", needs.replace("M", "all"));
+        passUntil(2, 2);
+        chains.succeed("extract");
+        List.of("left", "rates")
+                .forEach(job -> chains.succeed(job, Map.of("mode", job.equals(starter) ? "all" : "none")));
+        chains.fail("join", 1);
+        runs.save("join", needs.replace("M", "everything"));
+
+        assertLeftUndone(command, "join");
+
+        runs.save("join", needs.replace("M", "none"));
+        assertThat(pipeline.repair(2, 2)).as("the other parent has that value").containsExactly("join 03-02");
+    }
+
+    private static String inRegion(String region) {
+        return "'parent_job':'extract','params':{'region':{'default':'','inherit':true}},'when':{'region':'" + region
+                + "'}";
+    }
+
+    private void failInRegion() {
+        runs.save("extract", daily(2), "'params':{'region':{'default':'eu'}}");
+        runs.save("left", inRegion("eu"));
+        runs.save("right", inRegion("us"));
+        runs.save("join", "'needs':[{'job':'left','optional':true},{'job':'right','optional':true}]");
+        passUntil(2, 2);
+        chains.succeed("extract");
+        chains.fail("left", 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void p52ARepairDoesNotDropAFailedStepWhoseConditionOnAParameterWasEdited(boolean expired) {
+        failInRegion();
+        runs.save("extract", daily(2), "'params':{'region':{'default':'europe'}}");
+        runs.save("left", inRegion("europe"));
+        if (expired) {
+            new StoreEditor(bench).expireChainRuns();
+        }
+
+        assertLeftUndone("dkron job run extract --at 2026-03-02T02:00:00Z", "left", "join");
+
+        assertThat(pipeline.during(() -> pipeline.request("extract", RunInput.NONE.withAt(march(2, 2)))))
+                .containsExactly("extract 03-02", "left 03-02", "join 03-02");
+        assertThat(verdict("join")).isEqualTo("success");
+    }
+
+    @Test
+    void swappedConditionsOnAParameterAreRepairedByTheOtherBranch() {
+        failInRegion();
+        runs.save("left", inRegion("us"));
+        runs.save("right", inRegion("eu"));
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("right 03-02", "join 03-02");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ",{'job':'rates'}"})
+    void p52RemovingTheFailedBranchAboveAJoinByPeriodDoesNotCompleteTheDay(String independent) {
+        branches();
+        runs.save("rates", daily(3));
+        runs.save(
+                "join",
+                "'needs':[{'job':'left','optional':true},{'job':'right','optional':true}" + independent + "]",
+                PipelineBench.BY_DAY);
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.fail("left", 1);
+        passUntil(2, 3);
+        chains.succeed("rates");
+        runs.save("join", "'needs':[{'job':'right'}" + independent + "]", PipelineBench.BY_DAY);
+        bench.delete("left", false);
+
+        assertOnlyARerunOfExtractRepairs("join");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void p52ReplacingAParentByTheUntakenBranchDoesNotCompleteTheDay(boolean joinRan) {
+        branches();
+        runs.save("publish", "'parent_job':'extract'");
+        runs.save("join", "'needs':[{'job':'left'},{'job':'publish'}]");
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.succeed("publish");
+        if (joinRan) {
+            chains.succeed("left");
+        }
+        chains.fail(joinRan ? "join" : "left", 1);
+        runs.save("join", "'needs':[{'job':'right'},{'job':'publish'}]");
+        bench.delete("left", false);
+
+        assertLeftUndone("--from extract", "join");
+    }
+
+    @Test
+    void p52ANewBranchThatARepairWouldNotRunDoesNotReplaceTheFailedOne() {
+        takeLeft();
+        chains.fail("left", 1);
+        bench.pass(Duration.ofSeconds(2));
+        runs.save("left", when("everything"));
+        runs.save("rates", when("all"));
+
+        assertLeftUndone("--from extract", "left", "join");
+    }
+
+    @Test
+    void p52ARepairDoesNotDropAStepThatMissedItsDeadlineBeforeItsValueWasRenamed() {
+        branches();
+        runs.save("left", when("all"), "'chain_timeout':'1m'");
+        bench.pass(Duration.ofMinutes(2));
+        chains.succeed("extract", Map.of("mode", "all"));
+        assertThat(verdict("left")).isEqualTo("failed chain-timeout");
+        runs.save("left", when("everything"));
+
+        assertOnlyARerunOfExtractRepairs("left", "join");
+    }
+
+    @Test
+    void aPeriodWhoseRerunTakesTheOtherBranchNoLongerNeedsItsJoin() {
+        branches();
+        runs.save("rates", daily(3));
+        runs.save("join", "'needs':[{'job':'left'},{'job':'rates'}]", PipelineBench.BY_DAY);
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.fail("left", 1);
+        passUntil(2, 3);
+        chains.succeed("rates");
+        passUntil(2, 4);
+
+        pipeline.resume(pipeline.days.chain("extract", march(2, 2)), "extract");
+        chains.succeed("extract", Map.of("mode", "new"));
+        chains.succeed("right");
+
+        assertThat(verdict("join")).isEqualTo("not_needed when");
+    }
+
+    @Test
+    void aJoinOfAnUntakenBranchIsNotNeededOnceItsOtherParentIsRepairedAlone() {
+        branches();
+        runs.save("publish", "'parent_job':'extract'");
+        runs.save("join", "'needs':[{'job':'right'},{'job':'publish'}]");
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.succeed("left");
+        chains.fail("publish", 1);
+        bench.toggle("publish");
+        assertThat(pipeline.plan(2, 2, Caller.SYSTEM).left())
+                .isNotEmpty()
+                .noneMatch(left -> left.why().contains("edited"));
+        bench.toggle("publish");
+
+        pipeline.rerun("publish", 2, true);
+
+        assertThat(verdict("join")).isEqualTo("not_needed when");
+    }
+
+    @Test
+    void p52RepairingASiblingDoesNotDropTheJoinOfARemovedBranch() {
+        branches();
+        runs.save("publish", "'parent_job':'extract'");
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.fail("left", 1);
+        chains.fail("publish", 1);
+        runs.save("join", "'needs':[{'job':'right','optional':true}]");
+        bench.delete("left", false);
+
+        pipeline.repair(2, 2);
+
+        assertThat(pipeline.verdict("join", 2).state().needsRepair())
+                .as(verdict("join"))
+                .isTrue();
+    }
+
+    @Test
+    void p52ARepairDoesNotDropAStepThatWasSkippedBeforeItsValueWasRenamed() {
+        branches();
+        bench.toggle("left");
+        chains.succeed("extract", Map.of("mode", "all"));
+        runs.save("left", when("everything"), "'disabled':false");
+
+        assertOnlyARerunOfExtractRepairs("left", "join");
+    }
+
+    @Test
+    void p52ARepairDoesNotDropACancelledStepWhoseValueWasRenamed() {
+        takeLeft();
+        runs.queue.ask(request ->
+                new Event.CancelChainRun(bench.now, request, chains.newest().id()));
+        bench.finish(chains.take("left"), ExecutionState.CANCELLED);
+        runs.save("left", when("everything"));
+
+        assertThat(pipeline.repair(2, 2, VerdictState.CANCELLED)).isEmpty();
+
+        assertThat(verdict("left")).isEqualTo("cancelled");
+    }
+}

@@ -1,0 +1,42 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.engine.PipelineBench.daily;
+import static io.dkron.core.engine.PipelineBench.march;
+
+import io.dkron.core.verdict.Verdict;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** A fork whose branches {@code left} and {@code right} meet in {@code join}, on the second of March. */
+abstract class BranchFixture {
+    final VerdictBench pipeline = new VerdictBench();
+    final RunBench runs = pipeline.days.runs;
+    final ChainBench chains = pipeline.chains;
+    final Bench bench = pipeline.bench;
+
+    void passUntil(int day, int hour) {
+        bench.pass(Duration.between(bench.now, march(day, hour)));
+    }
+
+    String verdict(String job) {
+        Verdict verdict = pipeline.verdict(job, 2);
+        return (verdict.state().text() + " " + verdict.reason()).strip();
+    }
+
+    List<String> branchWarnings() {
+        return pipeline.explainer().branchWarnings(chains.stored.records(chains.newest()), Optional.empty());
+    }
+
+    static String when(String mode) {
+        return "'needs':[{'job':'extract','when':{'mode':'" + mode + "'}}]";
+    }
+
+    void branches(String... extract) {
+        runs.save("extract", extract.length == 0 ? daily(2) : daily(2) + "," + extract[0]);
+        runs.save("left", when("all"), "'expect':{'done_by':'05:00'}");
+        runs.save("right", when("new"), "'expect':{'done_by':'05:00'}");
+        runs.save("join", "'needs':[{'job':'left','optional':true},{'job':'right','optional':true}]");
+        passUntil(2, 2);
+    }
+}
