@@ -90,7 +90,10 @@ public final class ChainRunExplainer {
         return step.job() + (why.code().equals(StepReason.WHEN) ? " is left out" : " fails without a start")
                 + " in the chain run " + run.id()
                 + (taken.isEmpty() ? "" : ", which takes the branch of " + others + " instead") + ": "
-                + why.visibleTo(facts::isVisible).describe(facts.names(why.parents()));
+                + why.visibleTo(facts::isVisible).describe(facts.names(why.parents()))
+                + (taken.isEmpty() && why.code().equals(StepReason.WHEN)
+                        ? "; it will not run, and will count as not needed unless you resume from a job above it"
+                        : "");
     }
 
     /** The records with the later runs for the same instant. */

@@ -6,62 +6,81 @@ import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.execution.UsedRun;
+import io.dkron.core.history.Change;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.Need;
 import io.dkron.core.outcome.OutcomeRecord;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Finds the undone work that a repair would drop or repeat because the pipeline was edited since (protocol P52). A repair
- * leaves such work to a person's decision.
+ * leaves such work to a person's decision. For one plan.
  */
-record PipelineEditRule(VerdictReader verdicts) {
+final class PipelineEditRule {
     /** The states that a job's own run decides, short of a success. */
     private static final Set<VerdictState> UNFINISHED =
             Set.of(VerdictState.FAILED, VerdictState.CANCELLED, VerdictState.UNKNOWN);
 
-    /** The jobs above whose stored results no longer lead to this work, nor to another branch in its place. */
-    List<Verdict> deadEnds(Job job, Verdict verdict, ParentVerdicts parents) {
-        List<Verdict> untaken = parents.deadEnds();
-        if (!untaken.isEmpty()) {
-            return Lineage.reachable(untaken, each -> each.isUntaken() ? verdicts.above(each) : List.of()).stream()
-                    .filter(each -> !verdict.state().isDone()
-                            && !each.isUntaken()
-                            && each.run().isPresent())
-                    .toList();
-        }
-        Optional<Verdict> fork = whyLeftOut(job, verdict, parents).stream()
-                .flatMap(why -> why.parents().stream())
-                .flatMap(parent -> parents.last(parent).stream())
-                .findFirst();
-        if (fork.isEmpty() || opensAnotherBranch(branchesAfter(fork.get()))) {
-            return List.of();
-        }
-        Map<JobName, ParentEnd> ends = parents.ends();
-        return job.definition().needs().stream()
-                .filter(need -> ends.containsKey(need.job()) && !BranchRule.holds(need, ends.get(need.job())))
-                .flatMap(need -> parents.last(need.job()).stream())
-                .filter(parent -> wasNeeded(verdict, used -> isRunOf(parent, used)))
-                .toList();
+    /**
+     * Work that its stored input no longer leads to, nor to another branch in its place.
+     *
+     * @param deadEnds the jobs above whose results are that input; empty if it is a parameter
+     */
+    record CutOff(List<Verdict> deadEnds) {}
+
+    private final VerdictReader verdicts;
+    private final Map<JobName, List<Change>> changes = new HashMap<>();
+
+    PipelineEditRule(VerdictReader verdicts) {
+        this.verdicts = verdicts;
     }
 
-    /** Whether the parameters of this undone work no longer meet its own {@code when}, nor that of another branch in its place. */
-    boolean isLeftOutByParameters(Job job, Verdict verdict, ParentVerdicts parents) {
-        return whyLeftOut(job, verdict, parents)
-                .filter(why -> why.parents().isEmpty() && wasNeeded(verdict, used -> true))
-                .filter(why -> !opensAnotherBranch(firstJobs(job, verdict)
-                        .flatMap(first -> verdicts.withAllBelow(verdicts.jobOf(first), first.unit()))
-                        .filter(each -> verdicts.jobOf(each).definition().isSet(JobFields.WHEN))))
-                .isPresent();
+    Optional<CutOff> cutOff(Verdict verdict) {
+        Job job = verdicts.jobOf(verdict);
+        if (!job.definition().hasParents() || (verdict.state().isDone() && !verdict.isAdded())) {
+            return Optional.empty();
+        }
+        ParentVerdicts parents = verdicts.parentsOf(job, verdict.unit());
+        List<Verdict> untaken = parents.deadEnds();
+        if (!untaken.isEmpty()) {
+            return byResults(
+                    Lineage.reachable(untaken, each -> each.isUntaken() ? verdicts.above(each) : List.of()).stream()
+                            .filter(each -> !verdict.isAdded()
+                                    && !each.isUntaken()
+                                    && each.run().isPresent()));
+        }
+        return whyLeftOut(job.definition(), verdict)
+                .flatMap(why -> why.parents().isEmpty()
+                        ? byParameters(verdict)
+                        : byCondition(verdict, parents, why.parents().get(0)));
+    }
+
+    /** Whether the leader would leave out undone work if these ran again. New results are judged by today's conditions. */
+    boolean dropsUndoneWork(List<Verdict> restarted) {
+        Set<Verdict> renewed = restarted.stream()
+                .flatMap(each -> verdicts.withAllBelow(verdicts.jobOf(each), each.unit()))
+                .collect(Collectors.toSet());
+        // A join would run with the old success of a stale branch that is cut off.
+        Stream<Verdict> staleInputs = renewed.stream()
+                .filter(each -> !each.state().isDone())
+                .flatMap(each -> verdicts.above(each).stream())
+                .filter(parent -> parent.state() == VerdictState.STALE);
+        return Stream.concat(renewed.stream(), staleInputs)
+                .flatMap(each -> cutOff(each).stream())
+                .anyMatch(cut -> cut.deadEnds().stream().noneMatch(renewed::contains));
     }
 
     /** Whether a parent that had succeeded for this undone work was deleted, and a new one stands above it, as after a rename. */
@@ -81,29 +100,57 @@ record PipelineEditRule(VerdictReader verdicts) {
         return Stream.concat(used, succeeded).anyMatch(name -> find(name).isEmpty());
     }
 
-    /** Why the leader would leave the job out by today's {@code when}. */
-    private Optional<StepReason> whyLeftOut(Job job, Verdict verdict, ParentVerdicts parents) {
-        if (!job.definition().hasParents() || !BranchRule.appliesTo(job.definition())) {
+    private static Optional<CutOff> byResults(Stream<Verdict> deadEnds) {
+        return Optional.of(new CutOff(deadEnds.toList()))
+                .filter(cut -> !cut.deadEnds().isEmpty());
+    }
+
+    /** @param fork the parent among whose followers the leader would look for another branch */
+    private Optional<CutOff> byCondition(Verdict verdict, ParentVerdicts parents, JobName fork) {
+        if (opensAnotherBranch(parents.last(fork).stream().flatMap(this::branchesAfter))) {
+            return Optional.empty();
+        }
+        Map<JobName, ParentEnd> ends = parents.ends();
+        return byResults(parents.job().definition().needs().stream()
+                .filter(need -> ends.containsKey(need.job()) && !BranchRule.holds(need, ends.get(need.job())))
+                .flatMap(need -> parents.last(need.job()).stream())
+                .filter(parent -> wasNeeded(verdict, used -> isRunOf(parent, used))));
+    }
+
+    private Optional<CutOff> byParameters(Verdict verdict) {
+        Stream<Verdict> fork = firstJobs(verdict)
+                .flatMap(first -> verdicts.withAllBelow(verdicts.jobOf(first), first.unit()))
+                .filter(each -> verdicts.jobOf(each).definition().isSet(JobFields.WHEN));
+        return wasNeeded(verdict, used -> true) && !opensAnotherBranch(fork)
+                ? Optional.of(new CutOff(List.of()))
+                : Optional.empty();
+    }
+
+    /** Why the leader would leave this work out by the {@code when} of that definition. */
+    private Optional<StepReason> whyLeftOut(JobDefinition definition, Verdict verdict) {
+        if (!BranchRule.appliesTo(definition)) {
             return Optional.empty();
         }
         Map<String, String> params = new HashMap<>();
-        Stream.concat(
-                        firstJobs(job, verdict),
-                        Stream.of(verdict)) // its own run knows them if those above are forgotten
+        Stream.concat(firstJobs(verdict), Stream.of(verdict)) // its own run knows them if those above are forgotten
                 .flatMap(each -> each.run().flatMap(OutcomeRecord::run).flatMap(OutcomeRecord.Run::params).stream())
                 .forEach(params::putAll);
-        return new BranchRule(job.definition(), parents.ends())
+        return new BranchRule(
+                        definition,
+                        verdicts.parentsOf(verdicts.jobOf(verdict), verdict.unit())
+                                .ends())
                 .whyNotAfter(params)
                 .filter(why -> why.code().equals(StepReason.WHEN));
     }
 
-    private Stream<Verdict> firstJobs(Job job, Verdict verdict) {
+    private Stream<Verdict> firstJobs(Verdict verdict) {
+        Job job = verdicts.jobOf(verdict);
         return verdicts.source().graph().roots(job.name()).stream()
                 .flatMap(root -> verdicts.lastOfAncestor(root, job, verdict.unit()).stream());
     }
 
     /**
-     * Whether this undone work has met its {@code when} before, so that only an edit can leave it out now.
+     * Whether only an edit can leave out this undone work: it has met its {@code when} before, or meets an earlier one.
      *
      * @param cause whether a run above that it was started for is the one that leaves it out
      */
@@ -116,11 +163,30 @@ record PipelineEditRule(VerdictReader verdicts) {
                         && verdicts.decisionOf(verdict)
                                 .filter(decision -> decision.state() == StepState.SKIPPED)
                                 .isPresent());
+        boolean wasStarted = UNFINISHED.contains(verdict.state())
+                && verdict.run().stream().flatMap(run -> run.used().stream()).anyMatch(cause);
         return wasDropped
-                || (UNFINISHED.contains(verdict.state())
-                        && verdict.run().stream()
-                                .flatMap(run -> run.used().stream())
-                                .anyMatch(cause));
+                || wasStarted
+                || earlierConditions(verdict)
+                        .anyMatch(old -> whyLeftOut(old, verdict).isEmpty());
+    }
+
+    /** The job's definitions with a {@code when} that were replaced after this work had begun. */
+    private Stream<JobDefinition> earlierConditions(Verdict verdict) {
+        Optional<Instant> began = firstJobs(verdict)
+                .flatMap(first -> first.runs().stream())
+                .map(run -> run.run()
+                        .map(own -> own.times().startedAt())
+                        .orElse(run.stamp().at()))
+                .min(Comparator.naturalOrder());
+        return began.stream()
+                .flatMap(since -> changes
+                        .computeIfAbsent(verdict.job(), verdicts.source().archive()::changes)
+                        .stream()
+                        .filter(change -> change.at().isAfter(since)))
+                .flatMap(change -> change.before().stream())
+                .map(Job::definition)
+                .filter(BranchRule::appliesTo);
     }
 
     private static boolean isRunOf(Verdict parent, UsedRun used) {
@@ -135,15 +201,21 @@ record PipelineEditRule(VerdictReader verdicts) {
                                 need.job().equals(parent.job()) && !need.when().isEmpty()));
     }
 
-    /** A branch that was added since is run only for undone work below it. */
     private boolean opensAnotherBranch(Stream<Verdict> fork) {
-        return fork.filter(branch -> branch.isUntaken() || (branch.isAdded() && leadsToUndoneWork(branch)))
-                .anyMatch(branch -> {
-                    Job job = verdicts.jobOf(branch);
-                    ParentVerdicts parents = verdicts.parentsOf(job, branch.unit());
-                    return parents.deadEnds().isEmpty()
-                            && whyLeftOut(job, branch, parents).isEmpty();
-                });
+        return fork.filter(this::wasNotTaken).anyMatch(branch -> {
+            Job job = verdicts.jobOf(branch);
+            return verdicts.parentsOf(job, branch.unit()).deadEnds().isEmpty()
+                    && whyLeftOut(job.definition(), branch).isEmpty();
+        });
+    }
+
+    /** A branch that was added since counts only with undone work below it, since a repair would not run it otherwise. */
+    private boolean wasNotTaken(Verdict branch) {
+        return branch.isUntaken()
+                || (branch.isAdded() && leadsToUndoneWork(branch))
+                || (branch.state().needsRepair()
+                        && earlierConditions(branch)
+                                .anyMatch(old -> whyLeftOut(old, branch).isPresent()));
     }
 
     private boolean leadsToUndoneWork(Verdict added) {

@@ -52,11 +52,19 @@ public final class RepairPlanner {
 
     /** @param included those of {@code UNKNOWN} and {@code CANCELLED} that the caller wants run too, and {@code NOT_NEEDED} for added jobs */
     public RepairPlanner(VerdictReader verdicts, Caller caller, Set<VerdictState> included, Predicate<Job> suspended) {
-        this(verdicts, caller, included, suspended, OverlapScopeRule.Decision.NONE, new HashSet<>());
+        this(
+                verdicts,
+                new PipelineEditRule(verdicts),
+                caller,
+                included,
+                suspended,
+                OverlapScopeRule.Decision.NONE,
+                new HashSet<>());
     }
 
     private RepairPlanner(
             VerdictReader verdicts,
+            PipelineEditRule edits,
             Caller caller,
             Set<VerdictState> included,
             Predicate<Job> suspended,
@@ -64,7 +72,7 @@ public final class RepairPlanner {
             Set<Verdict> required) {
         this.required = required;
         chains = new ChainRunChooser(verdicts);
-        edits = new PipelineEditRule(verdicts);
+        this.edits = edits;
         this.scopes = scopes;
         this.verdicts = verdicts;
         this.caller = caller;
@@ -99,7 +107,7 @@ public final class RepairPlanner {
         int known;
         do {
             known = required.size();
-            plan = new RepairPlanner(verdicts, caller, included, suspended, decision, required).draft(selected);
+            plan = new RepairPlanner(verdicts, edits, caller, included, suspended, decision, required).draft(selected);
         } while (required.size() > known);
         return plan;
     }
@@ -195,9 +203,9 @@ public final class RepairPlanner {
                             ? "it was cancelled, and runs only if you include cancelled instants"
                             : "it may have run already, and runs only if you include unknown instants");
         }
-        Optional<String> cutOff = whyCutOff(job, verdict, parents);
-        if (cutOff.isPresent()) {
-            return cutOff;
+        Optional<PipelineEditRule.CutOff> cutOff = edits.cutOff(verdict);
+        if (cutOff.isPresent() && !parents.hasStale()) {
+            return Optional.of(describe(verdict, cutOff.get()));
         } else if (isBlocked(job, verdict, parents)) {
             return Optional.of(whyBlocked(job, verdict, parents));
         } else if (parentsDiffer(job, verdict, parents)) {
@@ -207,18 +215,22 @@ public final class RepairPlanner {
         return whyKeyIsMissing(verdict, parents)
                 .or(() -> whyNotStartable(job))
                 .or(() -> Optional.ofNullable(scopes.withheld().get(verdict)))
+                .or(() -> whyFollowerIsDropped(verdict))
                 .or(() -> start(job, verdict, parents));
     }
 
-    private Optional<String> whyCutOff(Job job, Verdict verdict, ParentVerdicts parents) {
-        String fault = "takes no branch since the pipeline was edited";
-        List<Verdict> deadEnds = edits.deadEnds(job, verdict, parents);
-        if (deadEnds.size() == 1) {
-            return Optional.of(whereToBegin(deadEnds.get(0), fault));
-        }
-        return deadEnds.isEmpty() && !edits.isLeftOutByParameters(job, verdict, parents)
-                ? Optional.empty()
-                : Optional.of("its stored input " + fault + "; to run the pipeline again: " + runCommand(verdict));
+    private String describe(Verdict verdict, PipelineEditRule.CutOff cut) {
+        String fault = "takes no branch since the pipeline was edited, so it has to change";
+        return cut.deadEnds().size() == 1
+                ? whereToBegin(cut.deadEnds().get(0), fault)
+                : "its stored input " + fault + "; " + howToRerun(verdict);
+    }
+
+    private Optional<String> whyFollowerIsDropped(Verdict verdict) {
+        return edits.dropsUndoneWork(List.of(verdict))
+                ? Optional.of("it leads to undone work that takes no branch since the pipeline was edited; "
+                        + howToRerun(verdict))
+                : Optional.empty();
     }
 
     /** Only if the leader has failed the job for that, since with {@code join: any} another parent may do. */
@@ -321,20 +333,19 @@ public final class RepairPlanner {
         if (!caller.may(Role.READ, verdicts.jobOf(parent).definition())) {
             return "the result of a job above it " + fault + "; that job has to run again";
         }
-        return "the result of " + parent.job() + " " + fault + "; to run that again: "
+        return "the result of " + parent.job() + " " + fault + "; "
                 + parent.chainRun()
-                        .map(id -> "dkron chain resume " + id + " --from " + parent.job())
-                        .orElseGet(() -> runCommand(parent));
+                        .map(id -> "to run that and its followers again: dkron chain resume " + id + " --from "
+                                + parent.job())
+                        .orElseGet(() -> howToRerun(parent));
     }
 
-    /** Runs the work again from a first job. */
-    private String runCommand(Verdict work) {
-        JobName first = verdicts.source().graph().roots(work.job()).stream()
+    private String howToRerun(Verdict work) {
+        return verdicts.source().graph().roots(work.job()).stream()
                 .filter(root -> caller.may(Role.READ, root.definition()))
-                .map(Job::name)
                 .findFirst()
-                .orElse(work.job());
-        return "dkron job run " + first + " --at " + work.at();
+                .map(root -> "to run the pipeline again: dkron job run " + root.name() + " --at " + work.at())
+                .orElse("the first job of the pipeline has to run again");
     }
 
     private Optional<String> resume(ChainRunSteps chain, Verdict verdict) {
@@ -344,8 +355,10 @@ public final class RepairPlanner {
         if (chain.steps().values().stream().anyMatch(step -> isUnwanted(step, chain.run()))) {
             return Optional.of("resuming its chain run would also start a job that is cancelled, unknown or under way");
         }
-        if (chain.steps().values().stream().anyMatch(step -> wouldBeDropped(step, chain))) {
-            return Optional.of("resuming its chain run would leave out an undone job whose condition was edited");
+        if (edits.dropsUndoneWork(restartedBy(chain))) {
+            return Optional.of("resuming its chain run would leave out an undone job whose condition was edited;"
+                    + " to run only this and its followers: dkron chain resume "
+                    + chain.run().id() + " --from " + verdict.job());
         }
         add(chain, false, verdict);
         return Optional.empty();
@@ -357,23 +370,13 @@ public final class RepairPlanner {
                 .add(verdict);
     }
 
-    private boolean wouldBeDropped(ChainStep step, ChainRunSteps chain) {
-        Optional<Job> job = verdicts.source().graph().jobs().apply(step.job());
-        if (job.isEmpty() || !ResumePlan.isResumable(step)) {
-            return false;
-        }
-        Verdict verdict = verdicts.of(job.get(), chain.run());
-        return whyCutOff(job.get(), verdict, verdicts.parentsOf(job.get(), verdict.unit()))
-                        .isPresent()
-                && !followsRestart(step, chain);
-    }
-
-    /** Then it gets new input, as in any rerun. */
-    private boolean followsRestart(ChainStep step, ChainRunSteps chain) {
-        return verdicts.source().withAncestors(List.of(step.job())).stream()
-                .filter(above -> !above.name().equals(step.job()))
-                .flatMap(above -> chain.stepOf(above).stream())
-                .anyMatch(ResumePlan::isResumable);
+    private List<Verdict> restartedBy(ChainRunSteps chain) {
+        return chain.steps().values().stream()
+                .filter(ResumePlan::isResumable)
+                .flatMap(step -> verdicts.source().graph().jobs().apply(step.job()).stream())
+                .map(job -> verdicts.of(job, chain.run()))
+                .filter(verdict -> !verdict.state().isDone())
+                .toList();
     }
 
     /** A resume starts all steps that did not succeed, unless a later run has. */

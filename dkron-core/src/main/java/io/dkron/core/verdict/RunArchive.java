@@ -5,6 +5,7 @@ import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.history.Change;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.outcome.OutcomeEntry;
@@ -38,6 +39,9 @@ public interface RunArchive {
 
     /** The root that came first when the job's parents first joined. */
     Optional<JobName> observedOpener(Job join);
+
+    /** The recorded changes of the job, oldest first. */
+    List<Change> changes(JobName job);
 
     /** When a backup was last restored, or a rollback accepted. */
     Optional<Instant> restoredAt();

@@ -1,5 +1,6 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.access.Origin;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.cluster.Member;
@@ -56,6 +57,9 @@ public final class Bench {
     boolean recovers;
 
     final List<String> failures = new ArrayList<>();
+    /** Saves come from a person, and so leave a revision. */
+    boolean recordsSaves;
+
     boolean loseDispatches;
     boolean refuseDispatches;
     final java.util.Set<String> refusing = new java.util.HashSet<>();
@@ -263,7 +267,7 @@ public final class Bench {
     }
 
     Outcome save(JobDefinition.Builder job) {
-        Request request = request();
+        Request request = recordsSaves ? request().from(new Origin("anna", "password", "::1", "")) : request();
         step(new Event.Save(now, request, job.build(), List.of(), Condition.NONE, false, false));
         return answer(request);
     }

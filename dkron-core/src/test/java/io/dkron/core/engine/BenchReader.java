@@ -12,6 +12,8 @@ import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.RunDetails;
+import io.dkron.core.history.Change;
+import io.dkron.core.history.ChangeRepository;
 import io.dkron.core.history.Revision;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
@@ -210,6 +212,12 @@ record BenchReader(
         return StoredKinds.PENDING_JOINS
                 .find(store, layouts.get().keys(), ChainRunIds.job(join.name()))
                 .flatMap(PendingJoin::opener);
+    }
+
+    @Override
+    public List<Change> changes(JobName job) {
+        return new ChangeRepository(store, layouts.get().keys())
+                .of(new Change.Subject(Change.Subject.JOB, job.value()));
     }
 
     @Override

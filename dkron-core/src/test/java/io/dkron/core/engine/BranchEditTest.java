@@ -5,6 +5,7 @@ import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.access.Caller;
+import io.dkron.core.access.Grant;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.verdict.RepairPlan;
@@ -44,8 +45,9 @@ class BranchEditTest extends BranchFixture {
         assertThat(verdict("join")).isEqualTo("success");
     }
 
-    @Test
-    void p52ARepairDoesNotDropAFailedBranchWhoseValueWasRenamed() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void p52ARepairDoesNotDropAFailedBranchWhoseValueWasRenamed(boolean expired) {
         branches();
         runs.save("publish", "'parent_job':'extract'");
         chains.succeed("extract", Map.of("mode", "all"));
@@ -53,7 +55,13 @@ class BranchEditTest extends BranchFixture {
         chains.fail("publish", 1);
         runs.save("left", when("everything"));
 
-        assertOnlyARerunOfExtractRepairs("left", "join");
+        if (expired) {
+            new StoreEditor(bench).expireChainRuns();
+            assertThat(pipeline.repair(2, 2)).doesNotContain("left 03-02");
+            assertThat(verdict("left")).isEqualTo("failed");
+        } else {
+            assertOnlyARerunOfExtractRepairs("left", "join");
+        }
     }
 
     @ParameterizedTest
@@ -165,12 +173,16 @@ class BranchEditTest extends BranchFixture {
                 + "'}";
     }
 
-    private void failInRegion() {
+    private void regions() {
         runs.save("extract", daily(2), "'params':{'region':{'default':'eu'}}");
         runs.save("left", inRegion("eu"));
         runs.save("right", inRegion("us"));
         runs.save("join", "'needs':[{'job':'left','optional':true},{'job':'right','optional':true}]");
         passUntil(2, 2);
+    }
+
+    private void failInRegion() {
+        regions();
         chains.succeed("extract");
         chains.fail("left", 1);
     }
@@ -296,6 +308,102 @@ class BranchEditTest extends BranchFixture {
         pipeline.rerun("publish", 2, true);
 
         assertThat(verdict("join")).isEqualTo("not_needed when");
+    }
+
+    /** As a person does, so that the change is recorded. */
+    private void edit(String job, String... fields) {
+        bench.pass(Duration.ofSeconds(2));
+        bench.recordsSaves = true;
+        runs.save(job, fields);
+    }
+
+    private static String afterRates(String mode) {
+        return "'needs':[{'job':'extract','when':{'mode':'" + mode + "'}},{'job':'rates'}]";
+    }
+
+    @Test
+    void p52ANewParentDoesNotMakeARepairDropAFailedBranch() {
+        takeLeft();
+        chains.fail("left", 1);
+        edit("rates", "'parent_job':'extract'");
+        edit("left", afterRates("everything"));
+
+        assertLeftUndone("--from extract", "left", "join");
+    }
+
+    private void holdUpLeft(String mode) {
+        branches();
+        runs.save("rates", "'parent_job':'extract'");
+        runs.save("left", afterRates("all"));
+        chains.succeed("extract", Map.of("mode", mode));
+        chains.fail("rates", 1);
+    }
+
+    @Test
+    void p52RepairingAnotherParentDoesNotDropABranchWhoseValueWasRenamed() {
+        holdUpLeft("all");
+        edit("left", afterRates("everything"));
+
+        assertLeftUndone("--from extract", "rates", "left", "join");
+    }
+
+    @Test
+    void anEditOfAStepThatWasNeverNeededHoldsUpNoRepair() {
+        holdUpLeft("none");
+        edit("left", afterRates("all"), "'retries':1");
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("rates 03-02");
+        assertThat(verdict("join")).isEqualTo("not_needed when");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void p52ARunByHandAboveDoesNotMakeARepairDropABranchWhoseValueWasRenamed(boolean stale) {
+        takeLeft();
+        chains.report(chains.take("left"), stale ? 0 : 1, Map.of());
+        pipeline.work();
+        chains.run("extract", RunInput.NONE.withAt(march(2, 2)).withAlone(true));
+        chains.succeed("extract", Map.of("mode", "all"));
+        edit("left", when("everything"));
+
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+
+        assertThat(verdict("left")).startsWith(stale ? "stale" : "failed");
+        assertLeftUndone("extract", "left", "join");
+    }
+
+    private void failAboveRegions() {
+        regions();
+        chains.fail("extract", 1);
+    }
+
+    @Test
+    void p52AFailedFirstJobIsNotRepairedWithAValueThatWasRenamed() {
+        failAboveRegions();
+        edit("extract", daily(2), "'params':{'region':{'default':'europe'}}");
+        edit("left", inRegion("europe"));
+
+        assertLeftUndone("dkron job run extract --at 2026-03-02T02:00:00Z", "extract", "left", "join");
+    }
+
+    @Test
+    void aFailedFirstJobIsRepairedAlthoughItsBranchesWereSwapped() {
+        failAboveRegions();
+        edit("left", inRegion("us"));
+        edit("right", inRegion("eu"));
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("extract 03-02", "right 03-02", "join 03-02");
+    }
+
+    @Test
+    void aCallerWhoCannotSeeTheFirstJobGetsNoCommand() {
+        failInRegion();
+        edit("left", inRegion("europe"));
+        Caller limited = new Caller("anna", List.of(Grant.parse("run:left").orElseThrow()));
+
+        assertThat(pipeline.plan(2, 2, limited).left())
+                .anyMatch(left -> left.why().contains("the first job of the pipeline has to run again"))
+                .noneMatch(left -> left.why().contains("dkron"));
     }
 
     @Test

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -53,12 +54,14 @@ final class BranchSimulation {
     private final Map<Integer, String> chainRuns = new HashMap<>(); // the newest of each day, while it is kept
     private final List<RunOrder> running = new ArrayList<>();
     private final List<String> log = new ArrayList<>();
+    private final Map<Integer, Set<String>> editedSince = new HashMap<>();
     private final boolean dry;
     private boolean healthy;
 
     BranchSimulation(long seed) {
         random = new Random(seed * 7919);
         dry = random.nextBoolean();
+        bench.recordsSaves = true;
     }
 
     /** Returns false if it ends early, in a state that {@link BranchTest} covers instead. */
@@ -139,6 +142,9 @@ final class BranchSimulation {
                 Optional.of(random.nextBoolean()).filter(any -> !edges.isEmpty() && random.nextInt(6) == 0);
         Optional<Duration> timeout =
                 Optional.of(Duration.ofSeconds(10 + random.nextInt(70))).filter(any -> random.nextInt(3) == 0);
+        days.keySet()
+                .forEach(day ->
+                        editedSince.computeIfAbsent(day, any -> new HashSet<>()).add(job));
         steps.put(job, new Step(edges, onlyDry, random.nextInt(4) == 0, timeout));
         save(job);
     }
@@ -247,8 +253,8 @@ final class BranchSimulation {
                 + plan.left().stream()
                         .map(left -> left.verdict().job() + ": " + left.why())
                         .toList());
-        if (plan.left().stream().anyMatch(left -> left.why().contains("takes no branch"))) {
-            assertThat(failedAndNowLeftOut(day)).as(this::history).isNotEmpty();
+        if (plan.left().stream().anyMatch(left -> left.why().contains("was edited"))) {
+            assertThat(editedAndNowLeftOut(day)).as(this::history).isNotEmpty();
             rerun(day); // as a person would, for a new result
             return;
         }
@@ -257,10 +263,10 @@ final class BranchSimulation {
         follow(day, "repair", plan.startedJobs().isEmpty() ? withoutMissingKeys(day, undone) : undone, false);
     }
 
-    /** The failed steps whose condition no longer has the value of their parent or of the parameter. */
-    private List<String> failedAndNowLeftOut(int day) {
+    /** The steps whose edited condition no longer has the value of their parent or of the parameter. */
+    private List<String> editedAndNowLeftOut(int day) {
         BranchModel model = days.get(day);
-        return model.jobs(State::hasFailed).stream()
+        return editedSince.getOrDefault(day, Set.of()).stream()
                 .filter(job -> steps.get(job).onlyDry().equals(Optional.of(!dry))
                         || steps.get(job).edges().stream()
                                 .anyMatch(edge -> !edge.modes().isEmpty()

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 class BranchSimulationTest {
     private static final List<Long> RARE_SEEDS = List.of(
             91L, // a failed handler with an edited condition, below a failed first job
+            186L, // a stale branch with an edited condition
+            252L, // an edited condition below a stale job
             292L, // an optional parent that was left out after it had run
             980_069L); // two stale siblings, of which only one still has its chain run
 

@@ -9,6 +9,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.GroupResult;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.history.Change;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
@@ -204,6 +205,11 @@ final class VerdictChecker implements Checker, RunArchive {
     @Override
     public Optional<JobName> observedOpener(Job join) {
         return Optional.empty();
+    }
+
+    @Override
+    public List<Change> changes(JobName job) {
+        return new BenchReader(cluster).changes(job);
     }
 
     @Override

@@ -108,6 +108,12 @@ final class StoredJobArchive implements JobArchive {
     }
 
     @Override
+    public List<Change> changes(JobName job) {
+        return new ChangeRepository(backfills.store(), backfills.keys())
+                .of(new Change.Subject(Change.Subject.JOB, job.value()));
+    }
+
+    @Override
     public Optional<Instant> restoredAt() {
         return StoredKinds.RESTORED.find(backfills.store(), backfills.keys(), StoredKind.SINGLE);
     }
