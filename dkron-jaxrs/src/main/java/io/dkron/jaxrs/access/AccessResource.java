@@ -119,7 +119,8 @@ public class AccessResource {
                                 name,
                                 password,
                                 changed,
-                                call.caller().name()))
+                                call.caller().name(),
+                                call.identification()))
                 .thenApply(answer -> warned(answer, changed.orElse(List.of())));
     }
 

@@ -194,7 +194,8 @@ public class AccountResource {
                                 name,
                                 Optional.of(wanted),
                                 Optional.empty(),
-                                name)
+                                name,
+                                call.identification())
                         .thenApply(outcome ->
                                 outcome.done() ? Response.noContent().build() : OutcomeMapper.of(call, outcome)));
     }

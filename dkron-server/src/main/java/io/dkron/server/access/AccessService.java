@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -173,13 +174,15 @@ public final class AccessService {
      * Creates a user, or changes one: what is empty stays as it is.
      *
      * @param request asked for once the password is hashed, which takes a while
+     * @param sender keeps its session, whereas a new password ends the user's others
      */
     public CompletionStage<Outcome> saveUser(
             Supplier<Request> request,
             String name,
             Optional<String> password,
             Optional<List<Grant>> grants,
-            String creator) {
+            String creator,
+            Identification sender) {
         Optional<Account> before = find(Kind.USER, name);
         return CompletableFuture.supplyAsync(
                         () -> new Account(
@@ -194,7 +197,21 @@ public final class AccessService {
                                 Optional.empty(),
                                 Optional.empty()),
                         workers)
-                .thenCompose(account -> put(request.get(), account, Optional.of(before.isPresent())));
+                .thenCompose(account -> {
+                    List<AccountChange> changes = new ArrayList<>();
+                    changes.add(new AccountChange.Put(account, Optional.of(before.isPresent())));
+                    sessionOf(sender)
+                            .filter(session ->
+                                    password.isPresent() && session.owner().equals(Optional.of(account.id())))
+                            .ifPresent(session -> changes.add(new AccountChange.Put(session, Optional.empty())));
+                    return change(request.get(), changes);
+                });
+    }
+
+    private Optional<Account> sessionOf(Identification sender) {
+        return sender instanceof Identification.Known known && known.shown().kind() == Kind.SESSION
+                ? directory.find(known.shown())
+                : Optional.empty();
     }
 
     /** Removes an account, with the sessions that it opened. */

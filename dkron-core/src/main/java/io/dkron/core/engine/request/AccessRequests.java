@@ -101,6 +101,9 @@ public final class AccessRequests {
             Account before = accounts.get(put.account().id());
             Account account = before == null ? put.account() : withUseOf(before, put.account());
             accounts.put(account.id(), account);
+            if (before != null && !before.secret().equals(account.secret())) {
+                removeSessions(account.id(), accounts);
+            }
             boolean exists = before != null && !before.equals(account);
             if (exists && put.exists().filter(wanted -> !wanted).isPresent()) {
                 return "there is a " + name(account.id()) + " already";
@@ -109,9 +112,8 @@ public final class AccessRequests {
                     ? "there is no " + name(account.id())
                     : "";
         } else if (change instanceof AccountChange.Remove remove) {
-            boolean open = accounts.values() // somebody from the company's login has sessions alone
-                    .removeIf(account ->
-                            account.owner().filter(remove.id()::equals).isPresent());
+            boolean open =
+                    removeSessions(remove.id(), accounts); // somebody from the company's login has sessions alone
             return accounts.remove(remove.id()) == null && !open ? "there is no " + name(remove.id()) : "";
         } else if (change instanceof AccountChange.Used used) {
             accounts.computeIfPresent(
@@ -120,6 +122,11 @@ public final class AccessRequests {
         }
         accounts.clear();
         return "";
+    }
+
+    private static boolean removeSessions(Account.Owner owner, Map<Account.Owner, Account> accounts) {
+        return accounts.values()
+                .removeIf(account -> account.owner().filter(owner::equals).isPresent());
     }
 
     /** Who changes a token does not know of its latest use. */
