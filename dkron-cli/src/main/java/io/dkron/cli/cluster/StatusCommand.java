@@ -46,7 +46,7 @@ public final class StatusCommand extends ApiCommand {
         boolean storeUp = Fields.text(cluster, "store_status").equals("ok");
         String usable = leader.isEmpty() ? ", takes no changes without a leader" : ", available";
         List<List<String>> rows = new ArrayList<>(List.of(
-                row("Leader", leader.isEmpty() ? "none is elected" : leader),
+                row("Leader", leader.isEmpty() ? "none is elected; /health/ready of each server says why" : leader),
                 row("Store", Fields.text(cluster, "store") + (storeUp ? usable : ", unavailable")),
                 row("Servers", alive(nodes, true) + "; " + redundancy(cluster)),
                 row("Agents", alive(nodes, false)),
