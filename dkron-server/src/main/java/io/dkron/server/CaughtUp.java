@@ -33,6 +33,14 @@ final class CaughtUp implements Runnable {
         return behind;
     }
 
+    /** Checks at once, so that a request does not wait for the next regular check after an election. */
+    boolean isCurrent() {
+        if (behind.isPresent()) {
+            run();
+        }
+        return behind.isEmpty() && gate.isOpen();
+    }
+
     @Override
     public void run() {
         if (!led.getAsBoolean()) {

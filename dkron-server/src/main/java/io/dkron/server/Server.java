@@ -197,7 +197,7 @@ public final class Server {
         RemoteRoute.Parts routing = new RemoteRoute.Parts(
                 leading::leads,
                 features.before(planning.before(leading.loop()::ask)),
-                () -> leaderElsewhere().filter(leader -> gate.isOpen()), // also for reads that the leader answers
+                this::followedLeader,
                 copy.applied(),
                 lagging,
                 parts.answers(),
@@ -206,7 +206,8 @@ public final class Server {
                 election::silence,
                 storeTrouble,
                 clocks.agent(),
-                this::patience);
+                this::patience,
+                copy::credentials);
         LeaderRoute route = new SettlingRoute(features.before(new RemoteRoute(routing)), stalls, parts.answers());
         direct = new DirectRoute(routing);
         workers = new WorkerService(
@@ -661,6 +662,11 @@ public final class Server {
 
     private Optional<Channel> leaderElsewhere() {
         return channels.flatMap(PeerChannels::leader);
+    }
+
+    /** The leader trusts the callers that this server names, so it gets nothing while the copy is behind (protocol P54). */
+    private Optional<Channel> followedLeader() {
+        return leaderElsewhere().filter(leader -> caughtUp.isCurrent());
     }
 
     private boolean committedHere(LeaderRecord commit) {

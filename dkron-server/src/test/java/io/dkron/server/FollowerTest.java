@@ -516,7 +516,8 @@ class FollowerTest {
                     () -> silence,
                     Optional::empty,
                     new LeaderClock(InstantSource.system(), System::nanoTime),
-                    () -> patience));
+                    () -> patience,
+                    () -> 0));
             jobs = new JobService(model, route);
             ReadRoom room = new ReadRoom(1 << 20, Duration.ofSeconds(5));
             lists = new KnownExecutions(

@@ -148,7 +148,7 @@ public class EdgeFilter implements Filter {
                     access.get().authentication(),
                     jobs.get(),
                     writers.get(),
-                    new Call.Server(lagging.get(), deadlines.get(), access.get().authentication()::isCaughtUp)));
+                    new Call.Server(lagging.get(), deadlines.get(), access.get().authentication())));
             edge = known;
         }
         return known.get();

@@ -5,6 +5,7 @@ import io.dkron.core.access.Origin;
 import io.dkron.core.config.PathPrefix;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
+import io.dkron.server.access.Authentication;
 import io.dkron.server.access.Identification;
 import io.dkron.server.service.model.NotLoadedException;
 import io.dkron.server.service.route.Deadlines;
@@ -20,7 +21,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -54,18 +54,17 @@ public final class Call {
      *
      * @param lagging which answers are newer than this node's copy
      * @param deadlines stamps changes as they arrive
-     * @param caughtUp whether a change is admitted without waiting for this server's copy
      */
-    public record Server(LaggingAnswers lagging, Deadlines deadlines, BooleanSupplier caughtUp) {
+    public record Server(LaggingAnswers lagging, Deadlines deadlines, Authentication accounts) {
         public Server {
             Objects.requireNonNull(lagging, "lagging");
             Objects.requireNonNull(deadlines, "deadlines");
-            Objects.requireNonNull(caughtUp, "caughtUp");
+            Objects.requireNonNull(accounts, "accounts");
         }
 
         /** Empty if the stamp can wait until the body is read. A stall or a wait for the copy must count towards the age. */
         private Optional<Deadlines.Stamp> stampAtArrival() {
-            return Optional.of(deadlines.next()).filter(stamp -> stamp.afterStall() || !caughtUp.getAsBoolean());
+            return Optional.of(deadlines.next()).filter(stamp -> stamp.afterStall() || !accounts.isCaughtUp());
         }
     }
 
@@ -190,6 +189,12 @@ public final class Call {
     /** Who sends the request. */
     public Identification identification() {
         return identification;
+    }
+
+    /** Whether the caller has lost the access that it had when the request's head arrived. */
+    boolean isRevoked() {
+        return (identification instanceof Identification.Known || identification instanceof Identification.Anybody)
+                && server.filter(s -> !s.accounts().holds(identification)).isPresent();
     }
 
     /** The caller whom the leader is told; where access is not controlled, anybody. */

@@ -147,6 +147,21 @@ class AuthenticationTest {
     }
 
     @Test
+    void p54OnlyALossOrChangeOfAccessCountsAsARevocation() {
+        put(anna());
+        assertThat(directory.revocations())
+                .as("anonymous callers are refused now")
+                .isOne();
+        Account token = account(Kind.TOKEN, "deploy", "hash", Optional.empty(), ADMIN);
+        put(token);
+        put(token.lastUsed(Optional.of(START)));
+        assertThat(directory.revocations()).isOne();
+        put(account(Kind.USER, "anna", "another hash", Optional.empty(), ADMIN));
+        remove(token);
+        assertThat(directory.revocations()).isEqualTo(3);
+    }
+
+    @Test
     void p54ChangesThatWaitedAreJudgedByTheAccountsThatHaveArrivedAndOnlyAFewWait() throws Exception {
         List<FutureTask<Optional<Identification>>> changes = new ArrayList<>();
         for (int i = 0; i < CatchUpGate.MAX_WAITING; i++) {

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.LoginServer;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** A session alone is not enough to change its user's password. */
+/** What a change of a password needs, and what it ends. */
 @ResourceLock(LoginServer.ONE_AT_A_TIME)
 class PasswordChangeIT {
     private static final String USER = "/v1/users/changer";
@@ -24,8 +28,11 @@ class PasswordChangeIT {
     @BeforeEach
     void logIn() {
         put(USER, "{\"password\":\"correct horse\",\"grants\":[\"read\"]}", admin);
-        session =
-                api.post("/v1/login", LOGIN).header("Set-Cookie").orElseThrow().replaceFirst(";.*", "");
+        session = newSession();
+    }
+
+    private String newSession() {
+        return api.post("/v1/login", LOGIN).header("Set-Cookie").orElseThrow().replaceFirst(";.*", "");
     }
 
     @AfterEach
@@ -45,6 +52,44 @@ class PasswordChangeIT {
                 .isTrue();
         assertThat(change("192.0.2.13", "correct horse")).isEqualTo(204);
         assertThat(api.post("/v1/login", LOGIN).status()).isEqualTo(401);
+    }
+
+    @Test
+    void aNewPasswordEndsAllSessionsButTheOneThatSetIt() {
+        String other = newSession();
+        put(USER, "{\"grants\":[\"run\"]}", admin);
+        assertThat(read(other)).isEqualTo(200);
+
+        assertThat(change("192.0.2.14", "correct horse")).isEqualTo(204);
+        assertThat(List.of(read(session), read(other))).containsExactly(200, 401);
+
+        put(USER, "{\"password\":\"reset by an admin\"}", admin);
+        assertThat(read(session)).isEqualTo(401);
+    }
+
+    @Test
+    void aBodyThatArrivesAfterTheSessionHasEndedChangesNothing() throws IOException {
+        put(USER, "{\"grants\":[\"edit\"]}", admin);
+        String job = Api.shell("delayed-body", "@manually", "true").toString();
+        URI server = URI.create(LoginServer.get().url());
+        try (Socket socket = new Socket(server.getHost(), server.getPort())) {
+            socket.setSoTimeout(60_000);
+            String head =
+                    "POST /v1/jobs HTTP/1.1\r\nHost: %s\r\nCookie: %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n"
+                            .formatted(server.getAuthority(), session, job.length());
+            socket.getOutputStream().write((head + job.charAt(0)).getBytes(StandardCharsets.UTF_8));
+
+            put(USER, "{\"password\":\"reset by an admin\"}", admin);
+            socket.getOutputStream().write(job.substring(1).getBytes(StandardCharsets.UTF_8));
+
+            assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 401");
+        }
+        assertThat(api.send("GET", "/v1/jobs/delayed-body", new byte[0], admin).status())
+                .isEqualTo(404);
+    }
+
+    private int read(String cookie) {
+        return api.send("GET", "/v1/jobs", new byte[0], "Cookie", cookie).status();
     }
 
     private int change(String client, String old) {
