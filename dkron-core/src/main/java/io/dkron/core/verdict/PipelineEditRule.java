@@ -17,12 +17,12 @@ import io.dkron.core.outcome.OutcomeRecord;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -39,7 +39,7 @@ final class PipelineEditRule {
      *
      * @param deadEnds the jobs above whose results are that input; empty if it is a parameter
      */
-    record CutOff(List<Verdict> deadEnds) {}
+    record CutOff(Verdict work, List<Verdict> deadEnds) {}
 
     private final VerdictReader verdicts;
     private final Map<JobName, List<Change>> changes = new HashMap<>();
@@ -57,6 +57,7 @@ final class PipelineEditRule {
         List<Verdict> untaken = parents.deadEnds();
         if (!untaken.isEmpty()) {
             return byResults(
+                    verdict,
                     Lineage.reachable(untaken, each -> each.isUntaken() ? verdicts.above(each) : List.of()).stream()
                             .filter(each -> !verdict.isAdded()
                                     && !each.isUntaken()
@@ -68,11 +69,14 @@ final class PipelineEditRule {
                         : byCondition(verdict, parents, why.parents().get(0)));
     }
 
-    /** Whether the leader would leave out undone work if these ran again. New results are judged by today's conditions. */
-    boolean dropsUndoneWork(List<Verdict> restarted) {
-        Set<Verdict> renewed = restarted.stream()
-                .flatMap(each -> verdicts.withAllBelow(verdicts.jobOf(each), each.unit()))
-                .collect(Collectors.toSet());
+    /** Undone work that the leader would leave out if these ran again. New results are judged by today's conditions. */
+    Optional<CutOff> droppedBy(List<Verdict> restarted) {
+        Set<Verdict> renewed = new LinkedHashSet<>();
+        for (Verdict each : restarted) {
+            if (!renewed.contains(each)) {
+                verdicts.withAllBelow(verdicts.jobOf(each), each.unit()).forEach(renewed::add);
+            }
+        }
         // A join would run with the old success of a stale branch that is cut off.
         Stream<Verdict> staleInputs = renewed.stream()
                 .filter(each -> !each.state().isDone())
@@ -80,7 +84,8 @@ final class PipelineEditRule {
                 .filter(parent -> parent.state() == VerdictState.STALE);
         return Stream.concat(renewed.stream(), staleInputs)
                 .flatMap(each -> cutOff(each).stream())
-                .anyMatch(cut -> cut.deadEnds().stream().noneMatch(renewed::contains));
+                .filter(cut -> cut.deadEnds().stream().noneMatch(renewed::contains))
+                .findFirst();
     }
 
     /** Whether a parent that had succeeded for this undone work was deleted, and a new one stands above it, as after a rename. */
@@ -100,8 +105,8 @@ final class PipelineEditRule {
         return Stream.concat(used, succeeded).anyMatch(name -> find(name).isEmpty());
     }
 
-    private static Optional<CutOff> byResults(Stream<Verdict> deadEnds) {
-        return Optional.of(new CutOff(deadEnds.toList()))
+    private static Optional<CutOff> byResults(Verdict verdict, Stream<Verdict> deadEnds) {
+        return Optional.of(new CutOff(verdict, deadEnds.toList()))
                 .filter(cut -> !cut.deadEnds().isEmpty());
     }
 
@@ -111,10 +116,12 @@ final class PipelineEditRule {
             return Optional.empty();
         }
         Map<JobName, ParentEnd> ends = parents.ends();
-        return byResults(parents.job().definition().needs().stream()
-                .filter(need -> ends.containsKey(need.job()) && !BranchRule.holds(need, ends.get(need.job())))
-                .flatMap(need -> parents.last(need.job()).stream())
-                .filter(parent -> wasNeeded(verdict, used -> isRunOf(parent, used))));
+        return byResults(
+                verdict,
+                parents.job().definition().needs().stream()
+                        .filter(need -> ends.containsKey(need.job()) && !BranchRule.holds(need, ends.get(need.job())))
+                        .flatMap(need -> parents.last(need.job()).stream())
+                        .filter(parent -> wasNeeded(verdict, used -> isRunOf(parent, used))));
     }
 
     private Optional<CutOff> byParameters(Verdict verdict) {
@@ -122,7 +129,7 @@ final class PipelineEditRule {
                 .flatMap(first -> verdicts.withAllBelow(verdicts.jobOf(first), first.unit()))
                 .filter(each -> verdicts.jobOf(each).definition().isSet(JobFields.WHEN));
         return wasNeeded(verdict, used -> true) && !opensAnotherBranch(fork)
-                ? Optional.of(new CutOff(List.of()))
+                ? Optional.of(new CutOff(verdict, List.of()))
                 : Optional.empty();
     }
 

@@ -205,7 +205,7 @@ public final class RepairPlanner {
         }
         Optional<PipelineEditRule.CutOff> cutOff = edits.cutOff(verdict);
         if (cutOff.isPresent() && !parents.hasStale()) {
-            return Optional.of(describe(verdict, cutOff.get()));
+            return Optional.of(describe(cutOff.get()));
         } else if (isBlocked(job, verdict, parents)) {
             return Optional.of(whyBlocked(job, verdict, parents));
         } else if (parentsDiffer(job, verdict, parents)) {
@@ -215,22 +215,20 @@ public final class RepairPlanner {
         return whyKeyIsMissing(verdict, parents)
                 .or(() -> whyNotStartable(job))
                 .or(() -> Optional.ofNullable(scopes.withheld().get(verdict)))
-                .or(() -> whyFollowerIsDropped(verdict))
+                .or(() -> whyWorkIsDropped(List.of(verdict)))
                 .or(() -> start(job, verdict, parents));
     }
 
-    private String describe(Verdict verdict, PipelineEditRule.CutOff cut) {
+    private String describe(PipelineEditRule.CutOff cut) {
         String fault = "takes no branch since the pipeline was edited, so it has to change";
         return cut.deadEnds().size() == 1
                 ? whereToBegin(cut.deadEnds().get(0), fault)
-                : "its stored input " + fault + "; " + howToRerun(verdict);
+                : "the stored input " + fault + "; " + howToRerun(cut.work());
     }
 
-    private Optional<String> whyFollowerIsDropped(Verdict verdict) {
-        return edits.dropsUndoneWork(List.of(verdict))
-                ? Optional.of("it leads to undone work that takes no branch since the pipeline was edited; "
-                        + howToRerun(verdict))
-                : Optional.empty();
+    /** It gives the same command as for that work itself, since following two would repeat jobs. */
+    private Optional<String> whyWorkIsDropped(List<Verdict> restarted) {
+        return edits.droppedBy(restarted).map(cut -> "starting it would leave out other undone work: " + describe(cut));
     }
 
     /** Only if the leader has failed the job for that, since with {@code join: any} another parent may do. */
@@ -306,6 +304,10 @@ public final class RepairPlanner {
         Optional<Verdict> lacking = chains.parentWithoutResult(chain.get(), job, parents);
         if (lacking.isPresent()) {
             return Optional.of(whereToBegin(lacking.get(), "is not kept"));
+        }
+        Optional<String> dropping = planned.isPresent() ? Optional.empty() : whyWorkIsDropped(undoneIn(chain.get()));
+        if (dropping.isPresent()) {
+            return dropping;
         } else if (kept.isPresent()) {
             return resume(kept.get(), verdict);
         }
@@ -355,11 +357,6 @@ public final class RepairPlanner {
         if (chain.steps().values().stream().anyMatch(step -> isUnwanted(step, chain.run()))) {
             return Optional.of("resuming its chain run would also start a job that is cancelled, unknown or under way");
         }
-        if (edits.dropsUndoneWork(restartedBy(chain))) {
-            return Optional.of("resuming its chain run would leave out an undone job whose condition was edited;"
-                    + " to run only this and its followers: dkron chain resume "
-                    + chain.run().id() + " --from " + verdict.job());
-        }
         add(chain, false, verdict);
         return Optional.empty();
     }
@@ -370,9 +367,9 @@ public final class RepairPlanner {
                 .add(verdict);
     }
 
-    private List<Verdict> restartedBy(ChainRunSteps chain) {
+    /** A resume may start any of them, not only the job that it is made for. */
+    private List<Verdict> undoneIn(ChainRunSteps chain) {
         return chain.steps().values().stream()
-                .filter(ResumePlan::isResumable)
                 .flatMap(step -> verdicts.source().graph().jobs().apply(step.job()).stream())
                 .map(job -> verdicts.of(job, chain.run()))
                 .filter(verdict -> !verdict.state().isDone())

@@ -31,6 +31,9 @@ class BranchEditTest extends BranchFixture {
         assertThat(plan.left())
                 .anyMatch(left ->
                         left.why().contains("takes no branch") && left.why().contains(command));
+        assertThat(plan.left())
+                .as("a second command would repeat jobs")
+                .allMatch(left -> !left.why().contains("dkron") || left.why().contains(command));
         assertThat(pipeline.repair(2, 2)).isEmpty();
         assertThat(undone).allMatch(job -> pipeline.verdict(job, 2).state().needsRepair());
     }
@@ -370,6 +373,18 @@ class BranchEditTest extends BranchFixture {
 
         assertThat(verdict("left")).startsWith(stale ? "stale" : "failed");
         assertLeftUndone("extract", "left", "join");
+    }
+
+    @Test
+    void p52JudgingOneBranchDoesNotDropAnotherThatWasNeverReached() {
+        branches();
+        chains.fail("extract", 1);
+        chains.run("extract", RunInput.NONE.withAt(march(2, 2)).withAlone(true));
+        chains.succeed("extract", Map.of("mode", "all"));
+        new StoreEditor(bench).expireChainRuns();
+        edit("left", when("everything"));
+
+        assertLeftUndone("dkron job run extract", "left", "join");
     }
 
     private void failAboveRegions() {
