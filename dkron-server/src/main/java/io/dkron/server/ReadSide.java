@@ -148,11 +148,6 @@ record ReadSide(
         return AccessFactory.create(parts.settings(), accounts, gate, secretService, leader, parts.answers());
     }
 
-    /** Changes whenever a login, or a secret such as a webhook's, stops being valid. */
-    List<Object> credentials() {
-        return List.of(accounts.revocations(), records.all(StoredKinds.SECRETS));
-    }
-
     /** What the leader computes plans and previews from. */
     PlanningGate.Source forPlanning(
             StoreGuard store, Layout layout, BooleanSupplier leads, Supplier<VerdictProvider> verdicts) {

@@ -197,7 +197,7 @@ public final class Server {
         RemoteRoute.Parts routing = new RemoteRoute.Parts(
                 leading::leads,
                 features.before(planning.before(leading.loop()::ask)),
-                this::followedLeader,
+                this::leaderElsewhere,
                 copy.applied(),
                 lagging,
                 parts.answers(),
@@ -206,8 +206,7 @@ public final class Server {
                 election::silence,
                 storeTrouble,
                 clocks.agent(),
-                this::patience,
-                copy::credentials);
+                this::patience);
         LeaderRoute route = new SettlingRoute(features.before(new RemoteRoute(routing)), stalls, parts.answers());
         direct = new DirectRoute(routing);
         workers = new WorkerService(
@@ -662,11 +661,6 @@ public final class Server {
 
     private Optional<Channel> leaderElsewhere() {
         return channels.flatMap(PeerChannels::leader);
-    }
-
-    /** The leader trusts the callers that this server names, so it gets nothing while the copy is behind (protocol P54). */
-    private Optional<Channel> followedLeader() {
-        return leaderElsewhere().filter(leader -> caughtUp.isCurrent());
     }
 
     private boolean committedHere(LeaderRecord commit) {

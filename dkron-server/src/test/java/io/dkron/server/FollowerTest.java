@@ -516,8 +516,7 @@ class FollowerTest {
                     () -> silence,
                     Optional::empty,
                     new LeaderClock(InstantSource.system(), System::nanoTime),
-                    () -> patience,
-                    () -> 0));
+                    () -> patience));
             jobs = new JobService(model, route);
             ReadRoom room = new ReadRoom(1 << 20, Duration.ofSeconds(5));
             lists = new KnownExecutions(

@@ -81,6 +81,16 @@ public sealed interface Outcome {
         }
     }
 
+    /** The sender has lost the access with which a server admitted it, so nothing was done (protocol P54). */
+    record AccessRevoked() implements Outcome, DescribedRefusal {
+        public static final String DETAIL = "The login is missing, or was revoked or changed.";
+
+        @Override
+        public Description describe() {
+            return new Description("not-logged-in", DETAIL);
+        }
+    }
+
     /** The run would have to wait, but the queue has no room for it; nothing was recorded. */
     record QueueFull(JobName job, String reason) implements Outcome, DescribedRefusal {
         public QueueFull {

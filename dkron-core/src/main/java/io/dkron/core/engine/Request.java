@@ -2,6 +2,7 @@ package io.dkron.core.engine;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Origin;
+import io.dkron.core.access.VerifiedAccess;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param origin what is recorded of the caller with each change; empty for the node's own requests, which are not recorded
  * @param receipt with it, a late request is refused only if what it changes has changed since; without it, always
  * @param shortKey whether the client needs its key only while it retries ({@link KeyQuota.Room#SHORT})
+ * @param verified the stored data by which a server admitted the sender; empty if the sender's access does not depend on any
  */
 public record Request(
         String id,
@@ -27,8 +29,10 @@ public record Request(
         Caller caller,
         Optional<Origin> origin,
         Optional<Receipt> receipt,
-        boolean shortKey) {
+        boolean shortKey,
+        Optional<VerifiedAccess> verified) {
     public Request {
+        Objects.requireNonNull(verified, "verified");
         Objects.requireNonNull(receipt, "receipt");
         Objects.requireNonNull(origin, "origin");
         Objects.requireNonNull(caller, "caller");
@@ -46,7 +50,7 @@ public record Request(
             Caller caller,
             Optional<Origin> origin,
             Optional<Receipt> receipt) {
-        this(id, clientKey, until, caller, origin, receipt, false);
+        this(id, clientKey, until, caller, origin, receipt, false, Optional.empty());
     }
 
     /** A request without a receipt. */
@@ -71,26 +75,31 @@ public record Request(
 
     /** The same request by that caller. */
     public Request by(Caller other) {
-        return new Request(id, clientKey, until, other, origin, receipt, shortKey);
+        return new Request(id, clientKey, until, other, origin, receipt, shortKey, verified);
     }
 
     public Request withShortKey(boolean value) {
-        return new Request(id, clientKey, until, caller, origin, receipt, value);
+        return new Request(id, clientKey, until, caller, origin, receipt, value, verified);
     }
 
     /** The same request from there. */
     public Request from(Origin other) {
-        return new Request(id, clientKey, until, caller, Optional.of(other), receipt, shortKey);
+        return new Request(id, clientKey, until, caller, Optional.of(other), receipt, shortKey, verified);
     }
 
     /** A part of this request, with an id and a time limit of its own. */
     public Request part(String partId, Instant partUntil) {
-        return new Request(partId, clientKey, partUntil, caller, origin, receipt, shortKey);
+        return new Request(partId, clientKey, partUntil, caller, origin, receipt, shortKey, verified);
     }
 
     /** The same request with that receipt. */
     public Request with(Receipt other) {
-        return new Request(id, clientKey, until, caller, origin, Optional.of(other), shortKey);
+        return new Request(id, clientKey, until, caller, origin, Optional.of(other), shortKey, verified);
+    }
+
+    /** The same request from a sender that was admitted by those data. */
+    public Request verifiedBy(Optional<VerifiedAccess> other) {
+        return new Request(id, clientKey, until, caller, origin, receipt, shortKey, other);
     }
 
     /** Whether its age was unknown when it was read, so that no part of it may get more time. */

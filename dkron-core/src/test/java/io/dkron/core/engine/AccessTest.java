@@ -8,10 +8,13 @@ import io.dkron.core.access.AccountRecords;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.Role;
+import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.kind.RecordChange;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.secret.Secret;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.Limits;
 import java.nio.charset.StandardCharsets;
@@ -99,6 +102,77 @@ class AccessTest {
         assertThat(change(new AccountChange.Remove(deploy.id()))).isEqualTo(new Outcome.AccessChanged());
         assertThat(stored()).containsExactly("user/anna");
         assertThat(change(new AccountChange.Remove(deploy.id()))).isInstanceOf(Outcome.AccessRefused.class);
+    }
+
+    private static VerifiedAccess shown(Account account, Account owner) {
+        return new VerifiedAccess.ByAccount(account.id(), account.secret(), owner.grants());
+    }
+
+    private static Account withPassword(Account user, String hash) {
+        return new Account(
+                user.kind(), user.name(), user.grants(), hash, user.created(), "", Optional.empty(), Optional.empty());
+    }
+
+    /** Whether a change by that sender reaches the store. */
+    private boolean admits(VerifiedAccess access) {
+        Request request = bench.request().verifiedBy(Optional.of(access));
+        bench.step(new Event.Pause(bench.now, request, true));
+        boolean stored = bench.store.get(bench.layout.keys().paused()).isPresent();
+        assertThat(bench.answer(request)).isEqualTo(stored ? new Outcome.PauseSet(true) : new Outcome.AccessRevoked());
+        bench.step(new Event.Pause(bench.now, bench.request(), false));
+        return stored;
+    }
+
+    @Test
+    void p54AnAnonymousSenderIsRefusedWhileThereIsAnAccount() {
+        VerifiedAccess anonymous = new VerifiedAccess.Anonymous();
+        assertThat(admits(anonymous)).isTrue();
+        change(put(account(Kind.TOKEN, "root", "admin")));
+        assertThat(admits(anonymous)).isFalse();
+        change(new AccountChange.RemoveAll());
+        assertThat(admits(anonymous)).isTrue();
+    }
+
+    @Test
+    void p54OnlyTheSenderWhoseAccountHasLostSomethingIsRefused() {
+        Account root = account(Kind.TOKEN, "root", "admin");
+        Account deploy = account(Kind.TOKEN, "deploy", "edit");
+        Account anna = account(Kind.USER, "anna", "edit");
+        List<VerifiedAccess> senders =
+                List.of(shown(root, root), shown(deploy, deploy), shown(anna, anna), shown(session(anna), anna));
+        change(put(root), put(deploy), put(anna), put(session(anna)));
+        change(put(account(Kind.USER, "anna", "edit", "work")));
+        assertThat(senders).map(this::admits).containsExactly(true, true, true, true);
+
+        change(put(account(Kind.USER, "anna", "read")));
+        assertThat(senders).map(this::admits).containsExactly(true, true, false, false);
+        change(put(anna), new AccountChange.Remove(session(anna).id()));
+        assertThat(senders).map(this::admits).containsExactly(true, true, true, false);
+        change(put(withPassword(anna, "new")), new AccountChange.Remove(deploy.id()));
+        assertThat(senders).map(this::admits).containsExactly(true, false, false, false);
+
+        change(put(withPassword(deploy, "another token of that name")));
+        bench.restart(Reason.DOWN);
+        assertThat(senders).map(this::admits).containsExactly(true, false, false, false);
+    }
+
+    @Test
+    void p54AHooksSecretCountsUntilItGetsAnotherValue() {
+        VerifiedAccess sender = new VerifiedAccess.BySecret("hook", Bench.START);
+        assertThat(admits(sender)).isFalse();
+        setSecret("sealed", Bench.START);
+        assertThat(admits(sender)).isTrue();
+        setSecret("sealed again", Bench.START);
+        bench.restart(Reason.DOWN);
+        assertThat(admits(sender)).isTrue();
+        setSecret("another value", Bench.START.plusNanos(1));
+        assertThat(admits(sender)).isFalse();
+    }
+
+    private void setSecret(String sealed, Instant changed) {
+        Secret secret = new Secret("hook", sealed, "key", List.of(), changed, "");
+        bench.step(new Event.ChangeRecord(
+                bench.now, bench.request(), RecordChange.of(StoredKinds.SECRETS, "hook", Optional.of(secret))));
     }
 
     @Test

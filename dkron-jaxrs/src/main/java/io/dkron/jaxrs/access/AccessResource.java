@@ -2,7 +2,6 @@ package io.dkron.jaxrs.access;
 
 import io.dkron.core.access.Account;
 import io.dkron.core.access.Account.Kind;
-import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.NodeLimit;
 import io.dkron.core.access.Role;
@@ -69,8 +68,7 @@ public class AccessResource {
                     "This needs the key in the data directory of this node: call it by \"dkron access init\" there.");
         }
         return Failures.answered(
-                call,
-                access.createAdmin(Headers.request(call).by(Caller.SYSTEM)).thenApply(made -> answer(call, made)));
+                call, access.createAdmin(Headers.withoutLogin(call)).thenApply(made -> answer(call, made)));
     }
 
     /** Removes all accounts. */

@@ -103,7 +103,7 @@ public class AccountResource {
         CookieScope scope = CookieScope.of(http);
         return Failures.answered(
                 call,
-                access.openSession(Headers.request(call).by(Caller.SYSTEM), known)
+                access.openSession(Headers.withoutLogin(call), known)
                         .thenApply(made -> made.secret()
                                 .map(secret -> begun(call, known, secret, scope))
                                 .orElseGet(() -> OutcomeMapper.of(call, made.outcome()))));
@@ -142,7 +142,7 @@ public class AccountResource {
                 .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
         return Failures.answered(
                 call,
-                access.remove(Headers.request(call).by(Caller.SYSTEM), known.shown())
+                access.remove(Headers.withoutLogin(call), known.shown())
                         .thenCombine(
                                 elsewhere,
                                 (outcome, address) -> outcome.done()

@@ -2,6 +2,7 @@ package io.dkron.jaxrs.message;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Origin;
+import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.config.PathPrefix;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
@@ -195,6 +196,11 @@ public final class Call {
     boolean isRevoked() {
         return (identification instanceof Identification.Known || identification instanceof Identification.Anybody)
                 && server.filter(s -> !s.accounts().holds(identification)).isPresent();
+    }
+
+    /** What the leader must confirm of the caller. */
+    public Optional<VerifiedAccess> verified() {
+        return server.flatMap(s -> s.accounts().verified(identification));
     }
 
     /** The caller whom the leader is told; where access is not controlled, anybody. */

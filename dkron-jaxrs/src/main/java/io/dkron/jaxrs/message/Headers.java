@@ -1,5 +1,6 @@
 package io.dkron.jaxrs.message;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Request;
 import io.dkron.core.job.JobName;
@@ -57,6 +58,11 @@ public final class Headers {
         return stamped(call, UUID.randomUUID().toString(), false);
     }
 
+    /** The request of a route that needs no login, and checks by itself what the caller has shown. */
+    public static Request withoutLogin(Call call) {
+        return request(call).by(Caller.SYSTEM).verifiedBy(Optional.empty());
+    }
+
     /** A request of this server itself, with all rights and nobody's name: for a GET that has to store something. */
     public static Request own(Call call) {
         Deadlines.Stamp stamp = call.stamp();
@@ -67,6 +73,7 @@ public final class Headers {
     private static Request stamped(Call call, String id, boolean clientKey) {
         Deadlines.Stamp stamp = call.stamp();
         return new Request(id, clientKey, stamp.until(), call.caller(), Optional.of(call.origin()))
+                .verifiedBy(call.verified())
                 .with(stamp.receipt());
     }
 

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * All accounts, in memory. Fed by the batches that are applied to this server's copy of the store, so a change counts on
@@ -29,7 +28,6 @@ public final class AccessDirectory implements BatchListener {
     private final Store copy;
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
     private volatile Accounts accounts = new Accounts(Map.of());
-    private final AtomicLong revocations = new AtomicLong();
     private volatile boolean loaded;
     private volatile boolean startedEmpty;
     private volatile boolean changedSinceStart;
@@ -60,16 +58,6 @@ public final class AccessDirectory implements BatchListener {
                     .anyMatch(account -> account.filter(a -> a.kind() == Account.Kind.SESSION)
                             .isEmpty());
         }
-
-        /** Whether all callers that these admit have the same access in those. */
-        boolean areKeptIn(Accounts later) {
-            return (controlled || !later.controlled)
-                    && byId.values().stream()
-                            .allMatch(account -> Optional.ofNullable(later.byId.get(account.id()))
-                                    .filter(now -> now.secret().equals(account.secret())
-                                            && now.grants().equals(account.grants()))
-                                    .isPresent());
-        }
     }
 
     /** Whether there is a user or a token: callers must show who they are then. */
@@ -85,11 +73,6 @@ public final class AccessDirectory implements BatchListener {
     /** Whether the copy started empty and has received data since. It passes through the cluster's earlier states then. */
     boolean filledSinceStart() {
         return startedEmpty && changedSinceStart;
-    }
-
-    /** How often a caller has lost or changed its access since the start. */
-    public long revocations() {
-        return revocations.get();
     }
 
     Optional<Account> find(Account.Owner id) {
@@ -153,11 +136,7 @@ public final class AccessDirectory implements BatchListener {
 
     private void set(Map<String, Optional<Account>> now) {
         boolean changed = !accounts.byKey.equals(now);
-        Accounts before = accounts;
         accounts = new Accounts(Map.copyOf(now));
-        if (!before.areKeptIn(accounts)) {
-            revocations.incrementAndGet();
-        }
         if (changed) {
             watchers.forEach(Runnable::run);
         }

@@ -156,7 +156,7 @@ public final class AccessService {
                 Authentication.name(owner),
                 caller.until().filter(end -> end.isBefore(latest)).or(() -> Optional.of(latest)),
                 Optional.of(owner));
-        return make(request, token, session);
+        return make(request.verifiedBy(authentication.verified(caller)), token, session);
     }
 
     /** Moves the end of a session; refused if the session was removed meanwhile. */

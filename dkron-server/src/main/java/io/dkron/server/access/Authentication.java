@@ -5,6 +5,7 @@ import io.dkron.core.access.Account.Kind;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.Role;
+import io.dkron.core.access.VerifiedAccess;
 import io.dkron.server.oidc.OidcLogin;
 import io.dkron.server.oidc.OidcUser;
 import java.time.Duration;
@@ -158,6 +159,24 @@ public final class Authentication {
         }
         return find(known.shown()).map(Account::secret).equals(Optional.of(known.secretHash()))
                 && known(known.shown()).filter(known.caller()::equals).isPresent();
+    }
+
+    /** What the leader must confirm of this caller; empty if its access depends on nothing that is stored. */
+    public Optional<VerifiedAccess> verified(Identification admitted) {
+        if (admitted instanceof Identification.Anybody) {
+            return Optional.of(new VerifiedAccess.Anonymous());
+        }
+        if (!(admitted instanceof Identification.Known known) || known.until().isPresent()) {
+            return Optional.empty();
+        }
+        boolean bySettings = fixed.filter(
+                        admin -> name(admin.id()).equals(known.caller().name()))
+                .isPresent();
+        if (bySettings && known.shown().kind() != Kind.SESSION) {
+            return Optional.empty();
+        }
+        List<Grant> stored = bySettings ? List.of() : known.caller().grants();
+        return Optional.of(new VerifiedAccess.ByAccount(known.shown(), known.secretHash(), stored));
     }
 
     /** Who comes from the company's login. */

@@ -168,7 +168,8 @@ public final class StepwiseRestore implements Iterator<List<Item>> {
     private Request checkRequest() {
         Request all = wanted.request();
         Instant until = all.lateOnArrival() ? all.until() : Instant.MAX;
-        return new Request(UUID.randomUUID().toString(), false, until, all.caller(), Optional.empty(), all.receipt());
+        return new Request(UUID.randomUUID().toString(), false, until, all.caller(), Optional.empty(), all.receipt())
+                .verifiedBy(all.verified());
     }
 
     /** The jobs of a step, without parents that are in the file too: these may be in another step. */

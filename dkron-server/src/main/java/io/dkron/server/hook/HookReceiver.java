@@ -2,6 +2,7 @@ package io.dkron.server.hook;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Origin;
+import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.KeyQuota;
 import io.dkron.core.engine.Outcome;
@@ -22,6 +23,7 @@ import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.model.CatalogJob;
 import io.dkron.server.service.route.LeaderRoute;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +104,9 @@ public final class HookReceiver {
         if (decision == Decision.REFUSE || hook.isEmpty()) {
             return done(new Reply.Unauthorized());
         }
+        String secret = hook.get().secret();
+        // Read before the value, so that a change in between cannot lend a new date to the old value.
+        Instant changed = secrets.changed(secret).orElse(Instant.EPOCH);
         HookVerifier.Verdict verdict = verify(job.get(), hook.get(), delivery);
         if (verdict instanceof HookVerifier.Verdict.Authentic authentic) {
             if (guess) {
@@ -109,7 +114,8 @@ public final class HookReceiver {
             }
             HookDelivery received = new HookDelivery(
                     clock.instant(), delivery.label(), address, HookDelivery.Result.STARTED, "", OptionalLong.empty());
-            return accept(new Verified(request, job.get(), hook.get(), received), authentic.identity(), delivery);
+            Request proven = request.verifiedBy(Optional.of(new VerifiedAccess.BySecret(secret, changed)));
+            return accept(new Verified(proven, job.get(), hook.get(), received), authentic.identity(), delivery);
         }
         if (verdict instanceof HookVerifier.Verdict.Refused refused && warnings.tryAcquire(name.value())) {
             logRefusal(name, address, refused.reason());
@@ -158,7 +164,8 @@ public final class HookReceiver {
         Request forLeader(String id, boolean remembered) {
             Optional<Origin> origin = request.origin()
                     .map(from -> new Origin("webhook", hook.verify().text(), from.address(), from.client()));
-            return new Request(id, remembered, request.until(), Caller.SYSTEM, origin, request.receipt());
+            return new Request(id, remembered, request.until(), Caller.SYSTEM, origin, request.receipt())
+                    .verifiedBy(request.verified());
         }
 
         /** A request that no other delivery repeats. */
@@ -197,7 +204,7 @@ public final class HookReceiver {
                         return done(verified.handled(delivered.delivery()));
                     }
                     return done(
-                            outcome instanceof Outcome.JobNotFound
+                            outcome instanceof Outcome.JobNotFound || outcome instanceof Outcome.AccessRevoked
                                     ? new Reply.Unauthorized()
                                     : new Reply.Failed(outcome));
                 });

@@ -39,13 +39,26 @@ final class AccountMessages {
             put.exists().ifPresent(message::setExists);
             message.setPut(ByteString.copyFrom(AccountRecords.JSON.write(put.account())));
         } else if (change instanceof AccountChange.Remove remove) {
-            message.setRemove(ForwardAccountId.newBuilder()
-                    .setKind(remove.id().kind().text())
-                    .setName(remove.id().name()));
+            message.setRemove(id(remove.id()));
         } else {
             message.setRemoveAll(true);
         }
         return message.build();
+    }
+
+    static ForwardAccountId id(Account.Owner id) {
+        return ForwardAccountId.newBuilder()
+                .setKind(id.kind().text())
+                .setName(id.name())
+                .build();
+    }
+
+    static Account.Owner id(ForwardAccountId message) {
+        Account.Kind kind = Arrays.stream(Account.Kind.values())
+                .filter(known -> known.text().equals(message.getKind()))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("unknown kind of account " + message.getKind()));
+        return new Account.Owner(kind, message.getName());
     }
 
     static List<AccountChange> read(ForwardChangeAccess message) {
@@ -67,13 +80,7 @@ final class AccountMessages {
                         AccountRecords.JSON.read(message.getPut().toByteArray()),
                         message.hasExists() ? Optional.of(message.getExists()) : Optional.empty());
             case REMOVE:
-                Account.Kind kind = Arrays.stream(Account.Kind.values())
-                        .filter(known -> known.text().equals(message.getRemove().getKind()))
-                        .findFirst()
-                        .orElseThrow(() -> new IllegalArgumentException(
-                                "unknown kind of account " + message.getRemove().getKind()));
-                return new AccountChange.Remove(
-                        new Account.Owner(kind, message.getRemove().getName()));
+                return new AccountChange.Remove(id(message.getRemove()));
             case REMOVE_ALL:
                 return new AccountChange.RemoveAll();
             default:

@@ -83,7 +83,6 @@ public final class RemoteRoute implements LeaderRoute {
      * @param storeTrouble why the store does not answer, which explains that there is no leader; empty if it answers
      * @param time the leader's time, as this node knows it
      * @param patience how long a request waits for a leader; may change while it does
-     * @param credentials a value that changes whenever a login or secret stops being valid
      */
     public record Parts(
             BooleanSupplier leads,
@@ -97,8 +96,7 @@ public final class RemoteRoute implements LeaderRoute {
             Supplier<Duration> silence,
             Supplier<Optional<String>> storeTrouble,
             LeaderClock time,
-            Supplier<Duration> patience,
-            Supplier<?> credentials) {
+            Supplier<Duration> patience) {
         public Parts {
             Objects.requireNonNull(leads, "leads");
             Objects.requireNonNull(engine, "engine");
@@ -112,7 +110,6 @@ public final class RemoteRoute implements LeaderRoute {
             Objects.requireNonNull(storeTrouble, "storeTrouble");
             Objects.requireNonNull(time, "time");
             Objects.requireNonNull(patience, "patience");
-            Objects.requireNonNull(credentials, "credentials");
         }
     }
 
@@ -145,7 +142,6 @@ public final class RemoteRoute implements LeaderRoute {
         private volatile Optional<Attempt> attempt = Optional.empty();
         private volatile Optional<String> lost = Optional.empty();
         private final long begun = parts.nanoTime().getAsLong();
-        private final Object admittedBy = parts.credentials().get();
         private final long late; // the request's deadline by the monotonic clock
         private boolean waits; // it has a share of the limit
         private long extended = begun; // the first attempt after a lost answer may take until then
@@ -187,10 +183,6 @@ public final class RemoteRoute implements LeaderRoute {
             Optional<Channel> elsewhere = parts.leads().getAsBoolean()
                     ? Optional.empty()
                     : parts.leader().get();
-            if (request.origin().isPresent()
-                    && !admittedBy.equals(parts.credentials().get())) {
-                return CompletableFuture.completedStage(givenUp()); // its sender must be identified again (P54)
-            }
             TimeLeft toDo = toDo();
             if (toDo.isOver() && lost.isEmpty() && request.receipt().isEmpty()) { // no server has it
                 boolean led = elsewhere.isPresent() || parts.leads().getAsBoolean();
@@ -345,6 +337,9 @@ public final class RemoteRoute implements LeaderRoute {
             if (outcome instanceof Outcome.Unavailable u && mayRetry()) {
                 lost = Optional.of(u.reason());
                 return later();
+            }
+            if (outcome instanceof Outcome.AccessRevoked && lost.isPresent()) {
+                return CompletableFuture.completedStage(givenUp()); // the attempt that was lost may have been done
             }
             if (outcome instanceof Outcome.TooLate && !toDo().isOver() && mayRetry()) {
                 return later(); // the leader was paused, and does not know how old the request is

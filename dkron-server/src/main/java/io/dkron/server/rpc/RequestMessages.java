@@ -86,6 +86,7 @@ final class RequestMessages {
                 .setClientKey(asked.request().clientKey())
                 .setShortKey(asked.request().shortKey());
         asked.request().origin().ifPresent(origin -> message.setOrigin(origin(origin)));
+        asked.request().verified().map(VerifiedAccessMessages::of).ifPresent(message::setVerified);
         if (asked instanceof Event.Save e) {
             message.setSave(save(e));
         } else if (asked instanceof Event.Delete e) {
@@ -183,7 +184,8 @@ final class RequestMessages {
      * @param sent the request's id and deadline
      */
     static Function<Instant, Event.Command> event(ForwardRequest message, Request sent) {
-        Request request = message.hasOrigin() ? sent.from(origin(message.getOrigin())) : sent;
+        Request verified = sent.verifiedBy(VerifiedAccessMessages.read(message.getVerified()));
+        Request request = message.hasOrigin() ? verified.from(origin(message.getOrigin())) : verified;
         switch (message.getKindCase()) {
             case SAVE:
                 return save(message.getSave(), request);

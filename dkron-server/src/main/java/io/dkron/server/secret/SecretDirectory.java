@@ -9,6 +9,7 @@ import io.dkron.core.job.SecretUse;
 import io.dkron.core.job.SecretValues;
 import io.dkron.core.kind.RecordCache;
 import io.dkron.core.secret.Secret;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,11 @@ public final class SecretDirectory {
 
     Optional<Secret> find(String name) {
         return records.find(StoredKinds.SECRETS, name);
+    }
+
+    /** When the value of that secret was set; empty if there is none. */
+    public Optional<Instant> changed(String name) {
+        return find(name).map(Secret::changed);
     }
 
     /** The value of a secret, if this job may refer to it. */

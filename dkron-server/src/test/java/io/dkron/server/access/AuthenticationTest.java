@@ -8,6 +8,7 @@ import io.dkron.core.access.AccountRecords;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.Role;
+import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.config.SettingSource;
 import io.dkron.core.config.Settings;
 import io.dkron.core.store.Batch;
@@ -147,18 +148,23 @@ class AuthenticationTest {
     }
 
     @Test
-    void p54OnlyALossOrChangeOfAccessCountsAsARevocation() {
+    void p54TheLeaderIsToldWhatOfTheCallersAccessIsStored() {
+        assertThat(authentication.verified(ANYBODY)).contains(new VerifiedAccess.Anonymous());
         put(anna());
-        assertThat(directory.revocations())
-                .as("anonymous callers are refused now")
-                .isOne();
-        Account token = account(Kind.TOKEN, "deploy", "hash", Optional.empty(), ADMIN);
-        put(token);
-        put(token.lastUsed(Optional.of(START)));
-        assertThat(directory.revocations()).isOne();
-        put(account(Kind.USER, "anna", "another hash", Optional.empty(), ADMIN));
-        remove(token);
-        assertThat(directory.revocations()).isEqualTo(3);
+        assertThat(authentication.verified(identify(ANNA)))
+                .contains(new VerifiedAccess.ByAccount(anna().id(), ANNAS_HASH, ADMIN));
+
+        Authentication bySettings = authentication(Optional.of(anna()), true);
+        assertThat(bySettings.verified(bySettings.identify(ANNA, "a"))).isEmpty();
+        String hash = Secrets.ofToken("cookie");
+        Account session = new Account(
+                Kind.SESSION, hash, List.of(), hash, START, "anna", Optional.empty(), Optional.of(anna().id()));
+        put(session);
+        Credentials cookie = new Credentials.Token("cookie", true);
+        assertThat(bySettings.verified(bySettings.identify(cookie, "a")))
+                .contains(new VerifiedAccess.ByAccount(session.id(), hash, List.of()));
+        assertThat(authentication.verified(identify(cookie)))
+                .contains(new VerifiedAccess.ByAccount(session.id(), hash, ADMIN));
     }
 
     @Test

@@ -12,14 +12,17 @@ import com.google.protobuf.ByteString;
 import io.dkron.agent.rpc.proto.ForwardAnswer;
 import io.dkron.agent.rpc.proto.ForwardPart;
 import io.dkron.agent.rpc.proto.ForwardRequest;
+import io.dkron.core.access.Account;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.Role;
+import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.EngineSamples;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.Request;
 import io.dkron.core.engine.RequestRecord;
 import io.dkron.core.engine.UnknownCommandException;
 import io.dkron.core.execution.Execution;
@@ -78,6 +81,22 @@ class ForwardMessagesTest {
     }
 
     @Test
+    void p54WhatAdmittedTheSenderArrivesAlsoIfTheRequestIsLimitedOrLate() {
+        List<Grant> grants = List.of(Grant.parse("edit@team=billing:billing-*").orElseThrow());
+        for (VerifiedAccess access : List.of(
+                new VerifiedAccess.Anonymous(),
+                new VerifiedAccess.ByAccount(new Account.Owner(Account.Kind.SESSION, "s"), "hash", grants),
+                new VerifiedAccess.BySecret("hook", NOW.plusNanos(7)))) {
+            Request request = REQUEST.by(new Caller("anna", grants)).verifiedBy(Optional.of(access));
+            Event.Command asked = new Event.Run(NOW, request, JOB, false);
+            ForwardRequest message = RequestMessages.of(asked);
+            ForwardRequest late = new TimeLeft(Duration.ZERO, Optional.empty()).with(message);
+            assertThat(RequestMessages.event(message, REQUEST).apply(NOW)).isEqualTo(asked);
+            assertThat(RequestMessages.event(late, REQUEST).apply(NOW)).isEqualTo(asked);
+        }
+    }
+
+    @Test
     void everyOutcomeArrivesAsItWasSent() throws Exception {
         RequestRecord record = new RequestRecord(
                 "r", RequestRecord.Kind.RUN, Optional.of(JOB), 3, OptionalLong.of(Long.MAX_VALUE), true, NOW);
@@ -96,6 +115,7 @@ class ForwardMessagesTest {
                 new Outcome.Saved(job(), true, OptionalLong.of(9)),
                 new Outcome.Saved(job(), false, OptionalLong.empty()),
                 new Outcome.Checked(job(), true),
+                new Outcome.AccessRevoked(),
                 new Outcome.Deleted(job(), List.of(JOB), List.of(JOB, JOB)),
                 new Outcome.RunStarted(job(), 9),
                 new Outcome.RunQueued(JOB, "0123456789abcdef"),
@@ -210,6 +230,7 @@ class ForwardMessagesTest {
                 .contains(
                         "tasks-refused[why, reason]",
                         "not-registered[]",
+                        "access-revoked[]",
                         "needs-upgrade[reason]",
                         "nodes-cordoned[job]",
                         "not-resumable[reason]",

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.agent.rpc.proto.ForwardGrpc;
 import io.dkron.agent.rpc.proto.ForwardPart;
 import io.dkron.agent.time.LeaderClock;
-import io.dkron.core.access.Origin;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Receipt;
@@ -51,7 +50,6 @@ class RemoteRouteTest {
     private static final Duration GIVE_UP = Duration.ofSeconds(60);
 
     private final ScheduledExecutorService later = Executors.newSingleThreadScheduledExecutor();
-    private final AtomicLong revocations = new AtomicLong();
 
     @AfterEach
     void end() {
@@ -87,24 +85,15 @@ class RemoteRouteTest {
     }
 
     @Test
-    void p54AClientsRequestIsNotRepeatedAfterARevocation() {
-        for (boolean ofClient : List.of(true, false)) {
-            AtomicInteger attempts = new AtomicInteger();
-            RemoteRoute route = route(
-                    (request, event) -> {
-                        revocations.incrementAndGet();
-                        return CompletableFuture.completedStage(
-                                attempts.incrementAndGet() == 1 ? NO_LEADER : new Outcome.AccessChanged());
-                    },
-                    System::nanoTime);
-            Request own = Request.system("one", false);
-            Request request = ofClient ? own.from(new Origin("anna", "token", "::1", "")) : own;
+    void p54ARevocationDoesNotProveThatALostAttemptChangedNothing() throws Exception {
+        Outcome revoked = new Outcome.AccessRevoked();
+        AtomicInteger attempts = new AtomicInteger();
+        LeaderRoute engine = (request, event) -> CompletableFuture.completedStage(
+                attempts.incrementAndGet() == 1 ? new Outcome.Unavailable(request.id(), "deposed") : revoked);
 
-            assertThat(route.ask(request, now -> new Event.Pause(now, request, true)))
-                    .succeedsWithin(GIVE_UP);
-
-            assertThat(attempts).hasValue(ofClient ? 1 : 2);
-        }
+        assertThat(asked(engine)).isInstanceOf(Outcome.Unavailable.class);
+        assertThat(attempts).hasValue(2);
+        assertThat(asked(engine)).isEqualTo(revoked);
     }
 
     @Test
@@ -219,8 +208,7 @@ class RemoteRouteTest {
                 () -> Duration.ZERO,
                 Optional::empty,
                 new LeaderClock(InstantSource.system(), System::nanoTime),
-                () -> RemoteRoute.PATIENCE,
-                revocations::get));
+                () -> RemoteRoute.PATIENCE));
     }
 
     private Outcome asked(LeaderRoute engine) throws Exception {

@@ -52,6 +52,7 @@ import io.dkron.core.engine.request.Replies;
 import io.dkron.core.engine.request.Requests;
 import io.dkron.core.engine.request.RunRequests;
 import io.dkron.core.engine.request.SecretHooks;
+import io.dkron.core.engine.request.SenderChecker;
 import io.dkron.core.engine.request.SuspensionRequests;
 import io.dkron.core.engine.run.BlockedWorkRule;
 import io.dkron.core.engine.run.ChainTimeoutEnforcer;
@@ -133,6 +134,7 @@ final class LeaderParts {
     final Removal removal;
     final Saving saving;
     final MaintenanceHandler maintenance;
+    final SenderChecker senders;
     final Requests requests;
     final Alerts alerts;
     final StallMonitor stalls;
@@ -295,7 +297,14 @@ final class LeaderParts {
                 admission,
                 tasks.gate(),
                 new FeatureSwitch(REFILLS, members, commits));
+        AccessRequests accounts = new AccessRequests(
+                context.layout().keys(),
+                commits,
+                changes,
+                takeover.records(StoredKinds.ACCOUNTS).values());
+        senders = new SenderChecker(accounts, records);
         requests = requests(
+                accounts,
                 sizes,
                 records,
                 recordRequests,
@@ -313,6 +322,7 @@ final class LeaderParts {
     }
 
     private Requests requests(
+            AccessRequests accounts,
             SizeLimits sizes,
             ManagedRecords records,
             RecordRequests recordRequests,
@@ -330,12 +340,7 @@ final class LeaderParts {
         BackfillRequests backfillRequests =
                 new BackfillRequests(jobs, runs.placement(), sizes, registry, backfills, changes);
         CommandHandlers handlers = new CommandHandlers(replies);
-        new AccessRequests(
-                        layout.keys(),
-                        commits,
-                        changes,
-                        takeover.records(StoredKinds.ACCOUNTS).values())
-                .register(handlers);
+        accounts.register(handlers);
         recordRequests.register(handlers);
         new SuspensionRequests(records, jobs, maintenance, replies, changes).register(handlers);
         Restoring restoring = new Restoring(layout.jobs(), jobs, commits, sizes, saving);

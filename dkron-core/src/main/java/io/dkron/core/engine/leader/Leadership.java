@@ -197,9 +197,13 @@ final class Leadership {
     void ask(Event.Command asked, Instant now) {
         advance(beforeEvent, now);
         parts.stalls.engineChanged();
-        Optional<String> held = members.hold().refusal(asked.features(), parts.commits.features());
-        if (held.isPresent()) {
-            parts.commits.afterCommit(new Effect.Answer(asked.request().id(), new Outcome.NeedsUpgrade(held.get())));
+        Optional<Outcome> refusal = parts.senders.isRevoked(asked.request())
+                ? Optional.of(new Outcome.AccessRevoked())
+                : members.hold()
+                        .refusal(asked.features(), parts.commits.features())
+                        .map(Outcome.NeedsUpgrade::new);
+        if (refusal.isPresent()) {
+            parts.commits.afterCommit(new Effect.Answer(asked.request().id(), refusal.get()));
             parts.commits.endStep();
             return;
         }

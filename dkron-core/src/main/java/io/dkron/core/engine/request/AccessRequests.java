@@ -46,6 +46,18 @@ public final class AccessRequests {
         handlers.on(Event.ChangeAccess.class, this::change);
     }
 
+    boolean controlled() {
+        return isControlled(accounts);
+    }
+
+    private static boolean isControlled(Map<Account.Owner, Account> accounts) {
+        return accounts.values().stream().anyMatch(account -> account.kind() != Kind.SESSION);
+    }
+
+    Optional<Account> find(Account.Owner id) {
+        return Optional.ofNullable(accounts.get(id));
+    }
+
     private Outcome change(Event.ChangeAccess event) {
         Map<Account.Owner, Account> changed = new LinkedHashMap<>(accounts);
         for (AccountChange change : event.changes()) {
@@ -56,11 +68,10 @@ public final class AccessRequests {
                 return new Outcome.AccessRefused(refusal);
             }
         }
-        boolean controlled = changed.values().stream().anyMatch(account -> account.kind() != Kind.SESSION);
         boolean administered = changed.values().stream().anyMatch(account -> account.administers(event.now()))
                 || bySettings(event.request().caller());
         boolean changesAccess = !event.changes().stream().allMatch(AccountChange.Used.class::isInstance);
-        if (changesAccess && controlled && !administered) {
+        if (changesAccess && isControlled(changed) && !administered) {
             return new Outcome.AccessRefused("this would leave nobody with the role admin; create another admin first");
         }
         store(changed, event);

@@ -65,18 +65,20 @@ public final class HistoryService {
      * Records a change that was made outside the store. Returns at once; if the leader cannot store the record, the log has it.
      */
     public void note(Request request, Subject what, String action) {
-        leader.ask(request, now -> new Event.Note(now, request, what, action)).thenAccept(outcome -> {
-            if (!outcome.done()) {
-                LOG.log(
-                        Level.WARNING,
-                        "change not recorded {0}={1} action=\"{2}\" caller={3}: {4}",
-                        what.kind(),
-                        what.name(),
-                        action,
-                        request.origin().map(Origin::caller).orElse(""),
-                        outcome.getClass().getSimpleName());
-            }
-        });
+        Request unchecked = request.verifiedBy(Optional.empty()); // what was done is recorded even after a revocation
+        leader.ask(unchecked, now -> new Event.Note(now, unchecked, what, action))
+                .thenAccept(outcome -> {
+                    if (!outcome.done()) {
+                        LOG.log(
+                                Level.WARNING,
+                                "change not recorded {0}={1} action=\"{2}\" caller={3}: {4}",
+                                what.kind(),
+                                what.name(),
+                                action,
+                                request.origin().map(Origin::caller).orElse(""),
+                                outcome.getClass().getSimpleName());
+                    }
+                });
     }
 
     /** The same in a request of this node, for what has no request of its own. */
