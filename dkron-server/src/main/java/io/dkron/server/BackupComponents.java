@@ -5,6 +5,7 @@ import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.store.Keys;
 import io.dkron.core.store.Store;
+import io.dkron.server.access.CopiedAccess;
 import io.dkron.server.backup.BackupService;
 import io.dkron.server.backup.LocalRestoreTarget;
 import io.dkron.server.backup.RemoteRestoreTarget;
@@ -44,6 +45,7 @@ record BackupComponents(BackupService backups, RestoreService restores, RestoreR
                 context.leading().takeovers(),
                 context.features(),
                 context.copy().secrets()::keyIds,
+                new CopiedAccess(context.copy().accounts(), context.copy().secrets()),
                 () -> otherServers(parts),
                 context.clock()));
         BackupService backups = new BackupService(new BackupService.Parts(

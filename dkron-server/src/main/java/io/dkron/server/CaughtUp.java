@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Checks that this server's copy has caught up with the leader: after a start, a pause, and each time without a leader.
+ * Checks that this server's copy has caught up with the leader: after a start, and each time without a leader.
  * Run it several times a second. Safe for many threads.
  */
 final class CaughtUp implements Runnable {
@@ -20,7 +20,7 @@ final class CaughtUp implements Runnable {
 
     /**
      * @param led whether this server leads or knows the leader
-     * @param gate is kept open while the copy follows the leader
+     * @param gate is opened when the copy has caught up
      */
     CaughtUp(Consistency consistency, BooleanSupplier led, CatchUpGate gate) {
         this.consistency = Objects.requireNonNull(consistency, "consistency");
@@ -33,24 +33,14 @@ final class CaughtUp implements Runnable {
         return behind;
     }
 
-    /** Checks at once, so that a request does not wait for the next regular check after an election. */
-    boolean isCurrent() {
-        if (behind.isPresent()) {
-            run();
-        }
-        return behind.isEmpty() && gate.isOpen();
-    }
-
     @Override
     public void run() {
         if (!led.getAsBoolean()) {
             behind = Optional.of("Nobody leads at present.");
-        } else if (behind.isEmpty() && gate.isOpen()) { // the gate closes by itself while this process is paused
-            gate.confirm();
-        } else if (asking.compareAndSet(false, true)) {
+        } else if (behind.isPresent() && asking.compareAndSet(false, true)) {
             consistency.barrier().whenComplete((why, error) -> {
                 if (error == null && why.isEmpty()) {
-                    gate.confirm();
+                    gate.open();
                 }
                 behind = error == null ? why : Optional.of("The leader could not be asked: " + error);
                 asking.set(false);

@@ -190,9 +190,9 @@ public final class Server {
         loops = new VitalLoops(parts.loops(), this::stopping, this::end);
         Supplier<Optional<String>> storeTrouble =
                 () -> copy.commits().incomplete().or(guard::trouble).or(this::troubleOfDamagedStore);
-        CatchUpGate gate = new CatchUpGate(System::nanoTime, storeTrouble);
+        CatchUpGate gate = new CatchUpGate(storeTrouble);
         if (!Clusters.embedded(settings)) {
-            gate.confirm(); // the accounts are read from the store that all servers share
+            gate.open(); // the accounts are read from the store that all servers share
         }
         RemoteRoute.Parts routing = new RemoteRoute.Parts(
                 leading::leads,

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.dkron.agent.node.NodeData;
 import io.dkron.core.access.Origin;
+import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.backup.BackupException;
 import io.dkron.core.backup.BackupException.Reason;
@@ -230,6 +231,23 @@ class BackupRestoreTest {
         assertThat(node.server.jobs().size()).isEqualTo(1);
         assertThat(node.server.jobs().find(new JobName("saved"))).isPresent();
         assertThat(node.data).isDirectoryNotContaining("glob:**/restore-*");
+    }
+
+    @Test
+    void p54ACallerWhoLostItsAccessDuringTheUploadRestoresNothing() throws IOException {
+        Node node = new Node("old");
+        byte[] empty = node.backup();
+        node.save(manual("kept"), JobService.SaveMode.STORE);
+        RestoreOptions anonymous =
+                new RestoreOptions(true, false, false, false, ORIGIN, Optional.of(new VerifiedAccess.Anonymous()));
+        assertThat(node.server.access().createAdmin(request())).succeedsWithin(TIMEOUT);
+
+        assertFails(() -> node.restore(empty, anonymous), Reason.ACCESS_REVOKED, "revoked");
+        assertThat(node.server.jobs().exists("kept")).isTrue();
+
+        assertThat(node.server.access().removeAll(request())).succeedsWithin(TIMEOUT);
+        node.restore(empty, anonymous);
+        assertThat(node.server.jobs().exists("kept")).isFalse();
     }
 
     @Test

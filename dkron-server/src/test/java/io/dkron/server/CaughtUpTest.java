@@ -3,7 +3,6 @@ package io.dkron.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.server.access.CatchUpGate;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -13,8 +12,7 @@ import org.junit.jupiter.api.Test;
 class CaughtUpTest {
     private final Deque<CompletableFuture<Optional<String>>> asked = new ArrayDeque<>();
     private boolean led = true;
-    private long nanos;
-    private final CatchUpGate gate = new CatchUpGate(() -> nanos, Optional::empty);
+    private final CatchUpGate gate = new CatchUpGate(Optional::empty);
     private final CaughtUp copy = new CaughtUp(
             () -> {
                 asked.add(new CompletableFuture<>());
@@ -40,41 +38,6 @@ class CaughtUpTest {
         assertThat(asked).isEmpty();
     }
 
-    private void pass(int seconds) {
-        for (int i = 0; i < seconds; i++) {
-            nanos += Duration.ofSeconds(1).toNanos();
-            copy.run();
-        }
-    }
-
-    @Test
-    void p54TheGateStaysOpenThroughAnElectionButNotThroughAnOutage() {
-        copy.run();
-        asked.remove().complete(Optional.empty());
-        pass(60);
-        led = false;
-        pass(9);
-        assertThat(gate.isOpen()).isTrue();
-        pass(1);
-        assertThat(gate.isOpen()).isFalse();
-        led = true;
-        pass(1);
-        assertThat(gate.isOpen()).isFalse();
-        asked.remove().complete(Optional.empty());
-        assertThat(gate.isOpen()).isTrue();
-    }
-
-    @Test
-    void p54TheLeaderIsAskedAgainAfterAPause() {
-        copy.run();
-        asked.remove().complete(Optional.empty());
-        nanos += Duration.ofMinutes(1).toNanos();
-        copy.run();
-        assertThat(gate.isOpen()).isFalse();
-        asked.remove().complete(Optional.empty());
-        assertThat(gate.isOpen()).isTrue();
-    }
-
     @Test
     void whoWasWithoutALeaderMayHaveMissedSomething() {
         copy.run();
@@ -82,6 +45,9 @@ class CaughtUpTest {
         led = false;
         copy.run();
         assertThat(copy.trouble()).isPresent();
+        assertThat(gate.isOpen())
+                .as("changes wait for the next leader, which checks their callers")
+                .isTrue();
         led = true;
         copy.run();
         assertThat(copy.trouble()).isPresent();

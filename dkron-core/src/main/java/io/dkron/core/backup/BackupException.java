@@ -24,6 +24,8 @@ public final class BackupException extends RuntimeException {
         NO_LEADER,
         /** The store or a temporary file cannot be used, or the store is incomplete. Nothing was changed. */
         UNAVAILABLE,
+        /** The caller has lost its access since the upload began. Nothing was changed. */
+        ACCESS_REVOKED,
         /** The restore began, and may be incomplete. */
         INTERRUPTED
     }

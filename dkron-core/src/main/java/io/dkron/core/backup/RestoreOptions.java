@@ -1,10 +1,12 @@
 package io.dkron.core.backup;
 
 import io.dkron.core.access.Origin;
+import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.feature.FeatureSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * How to restore a backup.
@@ -14,11 +16,24 @@ import java.util.Objects;
  * @param dryRun only check
  * @param suspended start nothing and notify nobody until an operator resumes
  * @param origin who asks, for the audit record
+ * @param verified what the elected server must confirm of that caller
  */
 public record RestoreOptions(
-        boolean replace, boolean ignoreMissingKeys, boolean dryRun, boolean suspended, Origin origin) {
+        boolean replace,
+        boolean ignoreMissingKeys,
+        boolean dryRun,
+        boolean suspended,
+        Origin origin,
+        Optional<VerifiedAccess> verified) {
     public RestoreOptions {
         Objects.requireNonNull(origin, "origin");
+        Objects.requireNonNull(verified, "verified");
+    }
+
+    /** For a caller whose access depends on nothing that is stored. */
+    public RestoreOptions(
+            boolean replace, boolean ignoreMissingKeys, boolean dryRun, boolean suspended, Origin origin) {
+        this(replace, ignoreMissingKeys, dryRun, suspended, origin, Optional.empty());
     }
 
     /** Those that the restore uses beyond the features of the backup. */

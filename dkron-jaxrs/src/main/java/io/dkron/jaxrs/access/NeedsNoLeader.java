@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** A change that must work without a leader, so this server's copy of the accounts decides however old it is. */
+/** A change that must work while nobody leads, so it does not wait for this server to catch up after its start. */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface NeedsNoLeader {}

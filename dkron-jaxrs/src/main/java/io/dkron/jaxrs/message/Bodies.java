@@ -20,9 +20,8 @@ public final class Bodies {
             byte[] bytes = body.readNBytes((int) Math.min(Integer.MAX_VALUE - 8L, limit + 1));
             if (bytes.length > limit) {
                 throw tooLarge(limit);
-            } else if (Call.current().isRevoked()) { // a client can delay its body until after a revocation
-                throw ApiProblem.of(ProblemType.NOT_LOGGED_IN, "The login was revoked, changed or has expired.");
             }
+            Call.current().refuseIfRevoked(); // a client can delay its body until after a revocation
             return bytes;
         } catch (IOException e) {
             throw new UncheckedIOException("request body ended early", e);

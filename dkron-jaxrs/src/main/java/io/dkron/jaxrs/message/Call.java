@@ -6,6 +6,8 @@ import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.config.PathPrefix;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
+import io.dkron.jaxrs.problem.ApiProblem;
+import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.access.Authentication;
 import io.dkron.server.access.Identification;
 import io.dkron.server.service.model.NotLoadedException;
@@ -192,10 +194,13 @@ public final class Call {
         return identification;
     }
 
-    /** Whether the caller has lost the access that it had when the request's head arrived. */
-    boolean isRevoked() {
-        return (identification instanceof Identification.Known || identification instanceof Identification.Anybody)
-                && server.filter(s -> !s.accounts().holds(identification)).isPresent();
+    /** @throws ApiProblem if this server's copy no longer gives the caller the access that it had when the request arrived */
+    public void refuseIfRevoked() {
+        boolean admitted =
+                identification instanceof Identification.Known || identification instanceof Identification.Anybody;
+        if (admitted && server.filter(s -> !s.accounts().holds(identification)).isPresent()) {
+            throw ApiProblem.of(ProblemType.NOT_LOGGED_IN, "The login was revoked, changed or has expired.");
+        }
     }
 
     /** What the leader must confirm of the caller. */

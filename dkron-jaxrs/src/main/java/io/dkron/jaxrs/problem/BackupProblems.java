@@ -16,6 +16,7 @@ final class BackupProblems {
             case BUSY -> ProblemType.BUSY;
             case NO_LEADER -> ProblemType.NO_LEADER;
             case UNAVAILABLE -> ProblemType.STORE_UNAVAILABLE;
+            case ACCESS_REVOKED -> ProblemType.NOT_LOGGED_IN;
             case INTERRUPTED -> ProblemType.RESTORE_INTERRUPTED;
         };
         String message = failure.getMessage();

@@ -101,13 +101,13 @@ public final class Authentication {
         return gate.isOpen();
     }
 
-    /** Waits until this server's accounts are up to date. @return the refusal if they are not in time */
+    /** Waits until this server has caught up after its start. @return the refusal if it has not in time */
     public Optional<Identification> awaitCatchUp(Duration limit) {
         return gate.await(limit);
     }
 
     /**
-     * Checks the caller of a change once the accounts are up to date, because the leader trusts this server's answer.
+     * Checks the caller of a change once this server has caught up after its start. A leader of an earlier version checks nothing.
      *
      * @return the refusal; empty if the change may go on
      */
@@ -125,8 +125,7 @@ public final class Authentication {
         if (admitted instanceof Identification.Known known && known.until().isPresent()) {
             return Optional.empty(); // it does not depend on the copy
         }
-        boolean replays =
-                admitted instanceof Identification.Anybody && directory.filledSinceStart() && !gate.hasEverOpened();
+        boolean replays = admitted instanceof Identification.Anybody && directory.filledSinceStart() && !gate.isOpen();
         return replays ? recheckChange(admitted, limit) : refusalIfRevoked(admitted);
     }
 

@@ -75,7 +75,7 @@ public sealed interface Identification {
     record NotLoaded() implements Identification {}
 
     /**
-     * The server does not follow a leader, so its accounts may be out of date.
+     * The server has not caught up with a leader since its start, so its accounts may be out of date.
      *
      * @param storeTrouble the cause, if that is its store
      */

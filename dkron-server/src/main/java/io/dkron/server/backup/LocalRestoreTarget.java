@@ -1,5 +1,6 @@
 package io.dkron.server.backup;
 
+import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.backup.BackupArchive;
 import io.dkron.core.backup.BackupException;
 import io.dkron.core.backup.BackupException.Reason;
@@ -7,6 +8,7 @@ import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.backup.RestorePlan;
 import io.dkron.core.backup.RestoreSummary;
 import io.dkron.core.backup.StoreRestorer;
+import io.dkron.core.engine.Outcome;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.secret.Secret;
@@ -54,6 +56,7 @@ public final class LocalRestoreTarget implements RestoreTarget {
             Takeovers takeovers,
             FeatureGate features,
             Supplier<Set<String>> keyIds,
+            VerifiedAccess.Source access,
             Supplier<List<RestoreTarget>> others,
             InstantSource clock) {}
 
@@ -90,6 +93,7 @@ public final class LocalRestoreTarget implements RestoreTarget {
             throw new BackupException(Reason.BUSY, "another restore is in progress");
         }
         try {
+            requireAccess(options);
             BackupArchive archive = new BackupArchive(file, parts.jobsHeap() / 2);
             requireFeatures(archive.info().features().plus(options.features()));
             RestorePlan plan =
@@ -97,6 +101,7 @@ public final class LocalRestoreTarget implements RestoreTarget {
             new StoreRestorer(parts.store(), plan, options, parts.clock()).check();
             RestoreSummary summary = plan.summary(parts.store(), lockedSecrets(plan.secrets(), options));
             if (!options.dryRun()) {
+                requireAccess(options); // the checks of a large file take a while
                 write(plan, options, summary);
             }
             return summary;
@@ -106,6 +111,13 @@ public final class LocalRestoreTarget implements RestoreTarget {
             throw new BackupException(Reason.UNAVAILABLE, "the store cannot be read: " + e.getMessage(), e);
         } finally {
             running.release();
+        }
+    }
+
+    /** The server that received the file may have missed a revocation, and the upload takes as long as its client likes. */
+    private void requireAccess(RestoreOptions options) {
+        if (options.verified().filter(access -> !access.holdsIn(parts.access())).isPresent()) {
+            throw new BackupException(Reason.ACCESS_REVOKED, Outcome.AccessRevoked.DETAIL);
         }
     }
 

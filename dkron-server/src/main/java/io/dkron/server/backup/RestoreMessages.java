@@ -11,6 +11,7 @@ import io.dkron.core.backup.BackupException.Reason;
 import io.dkron.core.backup.DroppedWork;
 import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.backup.RestoreSummary;
+import io.dkron.server.rpc.VerifiedAccessMessages;
 import java.time.Instant;
 import java.util.Arrays;
 
@@ -19,7 +20,7 @@ final class RestoreMessages {
     private RestoreMessages() {}
 
     static RestoreStart start(RestoreOptions options) {
-        return RestoreStart.newBuilder()
+        RestoreStart.Builder start = RestoreStart.newBuilder()
                 .setReplace(options.replace())
                 .setIgnoreMissingKeys(options.ignoreMissingKeys())
                 .setDryRun(options.dryRun())
@@ -27,8 +28,9 @@ final class RestoreMessages {
                 .setCaller(options.origin().caller())
                 .setLogin(options.origin().login())
                 .setAddress(options.origin().address())
-                .setClient(options.origin().client())
-                .build();
+                .setClient(options.origin().client());
+        options.verified().map(VerifiedAccessMessages::of).ifPresent(start::setVerified);
+        return start.build();
     }
 
     static RestoreOptions options(RestoreStart start) {
@@ -37,7 +39,8 @@ final class RestoreMessages {
                 start.getIgnoreMissingKeys(),
                 start.getDryRun(),
                 start.getSuspended(),
-                new Origin(start.getCaller(), start.getLogin(), start.getAddress(), start.getClient()));
+                new Origin(start.getCaller(), start.getLogin(), start.getAddress(), start.getClient()),
+                VerifiedAccessMessages.read(start.getVerified()));
     }
 
     static RestoreResponse done(RestoreSummary summary) {

@@ -46,7 +46,7 @@ class AuthenticationTest {
     private Instant now = START;
     private long nanos;
     private Optional<String> storeTrouble = Optional.empty();
-    private final CatchUpGate gate = new CatchUpGate(() -> nanos, () -> storeTrouble);
+    private final CatchUpGate gate = new CatchUpGate(() -> storeTrouble);
     private final Authentication authentication = authentication(Optional.empty(), false);
 
     private Authentication authentication(Optional<Account> fixed, boolean required) {
@@ -97,22 +97,19 @@ class AuthenticationTest {
     }
 
     @Test
-    void p54AChangeIsAdmittedOnlyByACopyThatHasFollowedTheLeaderRecently() {
+    void p54AChangeIsAdmittedOnlyByACopyThatHasCaughtUpSinceTheStart() {
         assertThat(authentication.recheckChange(ANYBODY, Duration.ZERO)).contains(NOT_CAUGHT_UP);
         put(anna());
         Identification anna = identify(ANNA);
         assertThat(authentication.recheckChange(anna, Duration.ZERO)).contains(NOT_CAUGHT_UP);
-        gate.confirm();
-        nanos += Duration.ofSeconds(9).toNanos();
-        assertThat(authentication.recheckChange(anna, Duration.ZERO)).isEmpty();
-
-        nanos += Duration.ofSeconds(1).toNanos();
         storeTrouble = Optional.of("No space left on device");
         assertThat(authentication.recheckChange(anna, Duration.ZERO))
                 .contains(new Identification.NotCaughtUp(storeTrouble));
         assertThat(authentication.recheckRead(anna, Duration.ZERO))
                 .as("an operator can still look at the server")
                 .isEmpty();
+        gate.open();
+        assertThat(authentication.recheckChange(anna, Duration.ZERO)).isEmpty();
     }
 
     @Test
@@ -122,8 +119,7 @@ class AuthenticationTest {
                 .isEmpty();
         directory.applied(1, new Batch().put("dkron/jobs/older-than-the-accounts", new byte[1]), 1);
         assertThat(authentication.recheckRead(ANYBODY, Duration.ZERO)).contains(NOT_CAUGHT_UP);
-        gate.confirm();
-        nanos += Duration.ofHours(1).toNanos();
+        gate.open();
         assertThat(authentication.recheckRead(ANYBODY, Duration.ZERO)).isEmpty();
         put(anna());
         assertThat(authentication.recheckRead(ANYBODY, Duration.ZERO)).containsInstanceOf(Identification.Unknown.class);
@@ -181,7 +177,7 @@ class AuthenticationTest {
         assertThat(authentication.recheckChange(ANYBODY, Duration.ofMinutes(2))).contains(NOT_CAUGHT_UP);
 
         put(anna());
-        gate.confirm();
+        gate.open();
         for (FutureTask<Optional<Identification>> change : changes) {
             assertThat(change.get()).containsInstanceOf(Identification.Unknown.class);
         }

@@ -26,7 +26,7 @@ class TokenUsesTest {
     private Instant now = HOUR.plusSeconds(600);
     private final Authentication authentication = new Authentication(
             directory,
-            new CatchUpGate(() -> 0, Optional::empty),
+            new CatchUpGate(Optional::empty),
             new Secrets(),
             Optional.empty(),
             Optional.empty(),

@@ -3,12 +3,14 @@ package io.dkron.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.access.Origin;
+import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.backup.DroppedWork;
 import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.backup.RestoreSummary;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RestoreMessagesTest {
@@ -22,8 +24,14 @@ class RestoreMessagesTest {
     }
 
     @Test
-    void theLeaderLearnsThatARestoreIsSuspended() {
-        RestoreOptions options = new RestoreOptions(false, false, false, true, new Origin("root", "token", "", ""));
+    void theLeaderLearnsThatARestoreIsSuspendedAndWhatAdmittedItsCaller() {
+        RestoreOptions options = new RestoreOptions(
+                false,
+                false,
+                false,
+                true,
+                new Origin("root", "token", "", ""),
+                Optional.of(new VerifiedAccess.Anonymous()));
         assertThat(RestoreMessages.options(RestoreMessages.start(options))).isEqualTo(options);
     }
 }

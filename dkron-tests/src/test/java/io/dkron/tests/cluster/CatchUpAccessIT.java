@@ -111,7 +111,7 @@ class CatchUpAccessIT {
     }
 
     @Test
-    void aRollbackCanBeAcceptedOnAServerThatHasNotLedSinceItsStart() throws Exception {
+    void theRemediesWorkOnAServerThatHasNotLedSinceItsStart() throws Exception {
         try (Cluster cluster = Cluster.of(base, 1, 0, Optional.empty()).start()) {
             Node server = cluster.leader();
             server.terminate();
@@ -126,6 +126,11 @@ class CatchUpAccessIT {
                     .ignoreException(UncheckedIOException.class)
                     .until(() -> server.api().get("/health/ready").text().contains("went back in time"));
 
+            assertThat(server.api().post("/v1/restore/backup").text()).contains("The file is empty");
+            assertThat(server.api()
+                            .send("DELETE", "/v1/members/nobody", new byte[0])
+                            .status())
+                    .isEqualTo(404);
             assertThat(server.api().post("/v1/store/accept-rollback").status()).isEqualTo(200);
 
             assertThat(server.awaitReady().api().get("/v1/jobs").json()).isEmpty();

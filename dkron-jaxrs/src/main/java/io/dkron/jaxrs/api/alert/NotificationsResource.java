@@ -9,6 +9,7 @@ import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.Problems;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.access.NeedsNoLeader;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Rendered;
@@ -48,6 +49,7 @@ public class NotificationsResource {
     @POST
     @Needs(Role.ADMIN)
     @Path("test")
+    @NeedsNoLeader
     public CompletionStage<Response> test(@Context HttpServletRequest http, InputStream body) {
         Call call = Call.of(http);
         byte[] sent = Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY));

@@ -7,6 +7,7 @@ import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.problem.Problem;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.access.NeedsNoLeader;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.AcceptsDryRun;
@@ -39,6 +40,7 @@ public class BackupRestoreResource {
     @Needs(Role.ADMIN)
     @Consumes(MediaType.WILDCARD)
     @AcceptsDryRun
+    @NeedsNoLeader // nobody leads after an interrupted restore
     public Response restore(@Context HttpServletRequest http, InputStream body) throws IOException {
         Call call = Call.of(http);
         RestoreOptions options = new RestoreOptions(
@@ -46,7 +48,8 @@ public class BackupRestoreResource {
                 call.query().flag("ignore_missing_keys"),
                 call.query().flag("dry_run"),
                 call.query().flag("suspended"),
-                call.origin());
+                call.origin(),
+                call.verified());
         Response.ResponseBuilder response =
                 call.ok(json(restores.restore(body, settings.bytes(Setting.HTTP_MAX_RESTORE), options)));
         return (options.dryRun() ? response.header("Dkron-Dry-Run", "true") : response).build();

@@ -16,8 +16,10 @@ import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problems;
+import io.dkron.jaxrs.access.CallerConfirmer;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.access.NeedsNoLeader;
 import io.dkron.jaxrs.access.ReadOnly;
 import io.dkron.jaxrs.api.maintenance.CordonsResource;
 import io.dkron.jaxrs.message.Bodies;
@@ -63,6 +65,9 @@ public class MembersResource {
 
     @Inject
     private ClusterService cluster;
+
+    @Inject
+    private CallerConfirmer callers;
 
     @Inject
     private CordonsResource cordons;
@@ -174,9 +179,11 @@ public class MembersResource {
     @DELETE
     @Needs(Role.ADMIN)
     @Path("{name}")
+    @NeedsNoLeader
     public CompletionStage<Response> forget(@Context HttpServletRequest http, @PathParam("name") String name) {
         Call call = Call.of(http);
         Request request = Headers.request(call);
+        callers.confirm(call);
         return Failures.answered(call, cluster.forget(name).thenApply(answer -> switch (answer) {
             case DONE -> {
                 history.note(request, new Subject("member", name), "removed");

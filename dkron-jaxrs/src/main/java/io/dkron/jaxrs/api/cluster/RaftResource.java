@@ -4,7 +4,9 @@ import io.dkron.core.access.Role;
 import io.dkron.core.engine.Request;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.json.JsonOut;
+import io.dkron.jaxrs.access.CallerConfirmer;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.access.NeedsNoLeader;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Rendered;
@@ -37,6 +39,9 @@ public class RaftResource {
     @Inject
     private ClusterService cluster;
 
+    @Inject
+    private CallerConfirmer callers;
+
     @GET
     @Needs(Role.READ)
     public Response status(@Context HttpServletRequest http) {
@@ -47,10 +52,12 @@ public class RaftResource {
     @DELETE
     @Needs(Role.ADMIN)
     @Path("{id}")
+    @NeedsNoLeader
     public CompletionStage<Response> remove(@Context HttpServletRequest http, @PathParam("id") String id) {
         Call call = Call.of(http);
         RaftOperations raft = raft();
         Request request = Headers.request(call);
+        callers.confirm(call);
         return Failures.answered(
                 call, raft.remove(id).thenApply(answer -> changed(call, raft, noted(request, id, "removed", answer))));
     }
@@ -59,10 +66,12 @@ public class RaftResource {
     @POST
     @Needs(Role.ADMIN)
     @Path("{id}/promote")
+    @NeedsNoLeader
     public CompletionStage<Response> promote(@Context HttpServletRequest http, @PathParam("id") String id) {
         Call call = Call.of(http);
         RaftOperations raft = raft();
         Request request = Headers.request(call);
+        callers.confirm(call);
         return Failures.answered(
                 call,
                 raft.promote(id).thenApply(answer -> changed(call, raft, noted(request, id, "promoted", answer))));
