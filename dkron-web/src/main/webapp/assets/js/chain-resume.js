@@ -76,7 +76,7 @@ function jobList(names) {
 }
 
 /**
- * The warnings of a resume, which fill in when the server has answered. A refusal shows once the resume is sent.
+ * The warnings of a resume, or the reason why it will be refused. They fill in when the server has answered.
  * @param {string} id
  * @param {string} [from]
  */
@@ -84,7 +84,8 @@ function warningsOf(id, from) {
     const node = el('div', { role: 'status' });
     request(`${chainRunApi(id)}/resume?dry_run`, { method: 'POST', body: from && JSON.stringify({ from }) }).then(
         ({ data }) => node.append(...data.warnings.map((/** @type {string} */ text) => el('p', { class: 'banner' }, bdi(text)))),
-        () => node.append(el('p', { class: 'muted' }, say('chain.resume.unchecked'))));
+        (failure) => node.append(failure.kind === 'not-resumable'
+            ? el('p', { class: 'banner' }, bdi(failure.message)) : el('p', { class: 'muted' }, say('chain.resume.unchecked'))));
     return node;
 }
 

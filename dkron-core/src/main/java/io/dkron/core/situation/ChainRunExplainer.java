@@ -14,7 +14,9 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.problem.Validated;
+import io.dkron.core.verdict.RerunAdvisor;
 import io.dkron.core.verdict.ResumePreparer;
+import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.core.verdict.VerdictState;
 import java.util.ArrayList;
@@ -64,7 +66,20 @@ public final class ChainRunExplainer {
      * @param records prepared, and with their results
      */
     public List<String> branchWarnings(ChainRunRecords records, Optional<JobName> from) {
-        ResumePlan plan = from.isPresent() ? ResumePlan.of(records, from, jobs, facts.caller()) : plan(records);
+        return unstarted(records, plan(records, from)).stream()
+                .filter(each -> facts.isVisible(each.step().job()))
+                .map(each -> branchWarning(records.run(), each))
+                .toList();
+    }
+
+    /** A step that a resume will not start. @param taken the branches that run instead */
+    private record Unstarted(ChainStep step, StepReason why, List<ChainStep> taken) {
+        boolean isDeadEnd() {
+            return taken.isEmpty() && why.code().equals(StepReason.WHEN);
+        }
+    }
+
+    private List<Unstarted> unstarted(ChainRunRecords records, ResumePlan plan) {
         List<ChainStep> again =
                 Stream.concat(plan.restart().stream(), plan.reset().stream()).toList();
         Map<JobName, ChainStep> kept = new HashMap<>();
@@ -72,28 +87,58 @@ public final class ChainRunExplainer {
         again.forEach(step -> kept.put(step.job(), step.become(StepState.WAITING, StepReason.NONE)));
         BranchReviewer reviewer =
                 new BranchReviewer(records.run(), job -> Optional.ofNullable(kept.get(job)), jobs::of);
-        List<String> warnings = new ArrayList<>();
+        List<Unstarted> found = new ArrayList<>();
         for (ChainStep step : again) {
-            Optional<StepReason> why = facts.isVisible(step.job()) ? reviewer.whyNot(step) : Optional.empty();
+            Optional<StepReason> why = reviewer.whyNot(step);
             List<ChainStep> taken = why.filter(reason -> reason.code().equals(StepReason.WHEN))
                     .map(reason -> reviewer.takenInsteadOf(step, reason, kept.values()))
                     .orElse(List.of());
             if (why.isPresent() && (!taken.isEmpty() || plan.restart().contains(step))) {
-                warnings.add(branchWarning(records.run(), step, why.get(), taken));
+                found.add(new Unstarted(step, why.get(), taken));
             }
         }
-        return warnings;
+        return found;
     }
 
-    private String branchWarning(ChainRun run, ChainStep step, StepReason why, List<ChainStep> taken) {
-        String others = facts.names(taken.stream().map(ChainStep::job).toList());
-        return step.job() + (why.code().equals(StepReason.WHEN) ? " is left out" : " fails without a start")
+    /**
+     * Why this caller's resume is refused: after an edit it would start no branch, and the undone work would count as done.
+     *
+     * @param records prepared, and with their results
+     */
+    public Optional<String> droppedWork(ChainRunRecords records, Optional<JobName> from) {
+        ResumePlan plan = plan(records, from);
+        List<Verdict> restarted = plan.restart().stream()
+                .flatMap(step -> jobs.of(step).stream())
+                .map(job -> verdicts.of(job, records.run()))
+                .toList();
+        return new RerunAdvisor(verdicts, facts.caller())
+                .insteadOf(restarted)
+                .map(advice -> "The resume would leave out undone work: " + advice + ".")
+                .or(() -> unstarted(records, plan).stream()
+                        .filter(each -> each.isDeadEnd() && each.step().state() == StepState.SUCCESS)
+                        .findFirst()
+                        .map(each -> each.step().job() + " would not run again, and nor would another branch: "
+                                + describe(each.why()) + ". Resume from a job above it."));
+    }
+
+    private ResumePlan plan(ChainRunRecords records, Optional<JobName> from) {
+        return from.isPresent() ? ResumePlan.of(records, from, jobs, facts.caller()) : plan(records);
+    }
+
+    private String branchWarning(ChainRun run, Unstarted unstarted) {
+        List<JobName> taken = unstarted.taken().stream().map(ChainStep::job).toList();
+        return unstarted.step().job()
+                + (unstarted.why().code().equals(StepReason.WHEN) ? " is left out" : " fails without a start")
                 + " in the chain run " + run.id()
-                + (taken.isEmpty() ? "" : ", which takes the branch of " + others + " instead") + ": "
-                + why.visibleTo(facts::isVisible).describe(facts.names(why.parents()))
-                + (taken.isEmpty() && why.code().equals(StepReason.WHEN)
+                + (taken.isEmpty() ? "" : ", which takes the branch of " + facts.names(taken) + " instead") + ": "
+                + describe(unstarted.why())
+                + (unstarted.isDeadEnd()
                         ? "; it will not run, and will count as not needed unless you resume from a job above it"
                         : "");
+    }
+
+    private String describe(StepReason why) {
+        return why.visibleTo(facts::isVisible).describe(facts.names(why.parents()));
     }
 
     /** The records with the later runs for the same instant. */

@@ -36,6 +36,7 @@ public final class RepairPlanner {
     private final OverlapScopeRule.Decision scopes;
     private final ChainRunChooser chains;
     private final PipelineEditRule edits;
+    private final RerunAdvisor advisor;
 
     /**
      * What is done, but has to run: added jobs above undone work, and jobs that the rerun of a former parent would make stale.
@@ -72,6 +73,7 @@ public final class RepairPlanner {
             Set<Verdict> required) {
         this.required = required;
         chains = new ChainRunChooser(verdicts);
+        advisor = new RerunAdvisor(verdicts, caller);
         this.edits = edits;
         this.scopes = scopes;
         this.verdicts = verdicts;
@@ -205,7 +207,7 @@ public final class RepairPlanner {
         }
         Optional<PipelineEditRule.CutOff> cutOff = edits.cutOff(verdict);
         if (cutOff.isPresent() && !parents.hasStale()) {
-            return Optional.of(describe(cutOff.get()));
+            return Optional.of(advisor.describe(cutOff.get()));
         } else if (isBlocked(job, verdict, parents)) {
             return Optional.of(whyBlocked(job, verdict, parents));
         } else if (parentsDiffer(job, verdict, parents)) {
@@ -219,16 +221,10 @@ public final class RepairPlanner {
                 .or(() -> start(job, verdict, parents));
     }
 
-    private String describe(PipelineEditRule.CutOff cut) {
-        String fault = "takes no branch since the pipeline was edited, so it has to change";
-        return cut.deadEnds().size() == 1
-                ? whereToBegin(cut.deadEnds().get(0), fault)
-                : "the stored input " + fault + "; " + howToRerun(cut.work());
-    }
-
     /** It gives the same command as for that work itself, since following two would repeat jobs. */
     private Optional<String> whyWorkIsDropped(List<Verdict> restarted) {
-        return edits.droppedBy(restarted).map(cut -> "starting it would leave out other undone work: " + describe(cut));
+        return edits.droppedBy(restarted)
+                .map(cut -> "starting it would leave out other undone work: " + advisor.describe(cut));
     }
 
     /** Only if the leader has failed the job for that, since with {@code join: any} another parent may do. */
@@ -236,7 +232,7 @@ public final class RepairPlanner {
         return verdicts.decisionOf(verdict)
                 .filter(decision -> decision.reason().code().equals(StepReason.MISSING_KEY))
                 .flatMap(decision -> parents.missingKey())
-                .map(missing -> whereToBegin(missing.getKey(), "lacks the key " + missing.getValue()));
+                .map(missing -> advisor.whereToBegin(missing.getKey(), "lacks the key " + missing.getValue()));
     }
 
     /** A resume would start the join whatever its parents had. */
@@ -303,7 +299,7 @@ public final class RepairPlanner {
         }
         Optional<Verdict> lacking = chains.parentWithoutResult(chain.get(), job, parents);
         if (lacking.isPresent()) {
-            return Optional.of(whereToBegin(lacking.get(), "is not kept"));
+            return Optional.of(advisor.whereToBegin(lacking.get(), "is not kept"));
         }
         Optional<String> dropping = planned.isPresent() ? Optional.empty() : whyWorkIsDropped(undoneIn(chain.get()));
         if (dropping.isPresent()) {
@@ -329,25 +325,6 @@ public final class RepairPlanner {
                         && resume.chain().stepOf(job).isPresent()
                         && verdicts.of(job, resume.chain().run()).unit().equals(verdict.unit()))
                 .findFirst();
-    }
-
-    private String whereToBegin(Verdict parent, String fault) {
-        if (!caller.may(Role.READ, verdicts.jobOf(parent).definition())) {
-            return "the result of a job above it " + fault + "; that job has to run again";
-        }
-        return "the result of " + parent.job() + " " + fault + "; "
-                + parent.chainRun()
-                        .map(id -> "to run that and its followers again: dkron chain resume " + id + " --from "
-                                + parent.job())
-                        .orElseGet(() -> howToRerun(parent));
-    }
-
-    private String howToRerun(Verdict work) {
-        return verdicts.source().graph().roots(work.job()).stream()
-                .filter(root -> caller.may(Role.READ, root.definition()))
-                .findFirst()
-                .map(root -> "to run the pipeline again: dkron job run " + root.name() + " --at " + work.at())
-                .orElse("the first job of the pipeline has to run again");
     }
 
     private Optional<String> resume(ChainRunSteps chain, Verdict verdict) {

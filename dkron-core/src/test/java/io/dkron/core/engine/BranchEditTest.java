@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
+import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.verdict.RepairPlan;
@@ -35,6 +36,14 @@ class BranchEditTest extends BranchFixture {
                 .as("a second command would repeat jobs")
                 .allMatch(left -> !left.why().contains("dkron") || left.why().contains(command));
         assertThat(pipeline.repair(2, 2)).isEmpty();
+        for (ChainRun run : chains.all()) {
+            if (command.startsWith("--from ")) {
+                assertThat(resumeRefusal(run, command.split(" ")[1])).isEmpty();
+            }
+            if (resumeRefusal(run).isEmpty()) {
+                assertThat(pipeline.resume(run)).as("nothing to resume").isInstanceOf(Outcome.NotResumable.class);
+            }
+        }
         assertThat(undone).allMatch(job -> pipeline.verdict(job, 2).state().needsRepair());
     }
 
@@ -82,15 +91,39 @@ class BranchEditTest extends BranchFixture {
     }
 
     @Test
-    void p52AResumeStillLeavesOutAFailedStepWhoseConditionWasEdited() {
-        takeLeft();
+    void p52AResumeIsRefusedOnlyIfItWouldDropTheFailedStepWhoseConditionWasEdited() {
+        branches();
+        runs.save("publish", "'parent_job':'extract'");
+        chains.succeed("extract", Map.of("mode", "all"));
         chains.fail("left", 1);
+        chains.fail("publish", 1);
+        assertThat(resumeRefusal(chains.newest())).isEmpty();
         runs.save("left", when("everything"));
 
-        assertThat(branchWarnings()).singleElement().asString().contains("left is left out");
-        assertThat(pipeline.during(() -> pipeline.resume(chains.newest()))).isEmpty();
+        assertThat(resumeRefusal(chains.newest())).get().asString().contains("would leave out undone work");
+        assertThat(resumeRefusal(chains.newest(), "left")).isEqualTo(resumeRefusal(chains.newest()));
+        assertThat(resumeRefusal(chains.newest(), "publish")).isEmpty();
+        pipeline.resume(chains.newest(), "publish");
+        chains.succeed("publish");
+        assertThat(verdict("left")).isEqualTo("failed");
 
-        assertThat(verdict("join")).isEqualTo("not_needed when");
+        runs.save("right", when("all"));
+        assertThat(resumeRefusal(chains.newest()))
+                .as("the other branch takes the value now")
+                .isEmpty();
+    }
+
+    @Test
+    void p52ASuccessfulBranchIsNotRepeatedIfThatWouldDropItsFailedJoin() {
+        takeLeft();
+        chains.succeed("left");
+        chains.fail("join", 1);
+        assertThat(resumeRefusal(chains.newest(), "left")).isEmpty();
+        runs.save("left", when("everything"));
+
+        assertThat(resumeRefusal(chains.newest(), "left")).get().asString().startsWith("left would not run again");
+        assertThat(resumeRefusal(chains.newest())).isEmpty();
+        assertThat(pipeline.during(() -> pipeline.resume(chains.newest()))).containsExactly("join 03-02");
     }
 
     private void renameLeft(String mode) {

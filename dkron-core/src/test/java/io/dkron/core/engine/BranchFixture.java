@@ -3,10 +3,14 @@ package io.dkron.core.engine;
 import static io.dkron.core.engine.PipelineBench.daily;
 import static io.dkron.core.engine.PipelineBench.march;
 
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunRecords;
+import io.dkron.core.job.JobName;
 import io.dkron.core.verdict.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A fork whose branches {@code left} and {@code right} meet in {@code join}, on the second of March. */
 abstract class BranchFixture {
@@ -26,6 +30,14 @@ abstract class BranchFixture {
 
     List<String> branchWarnings() {
         return pipeline.explainer().branchWarnings(chains.stored.records(chains.newest()), Optional.empty());
+    }
+
+    Optional<String> resumeRefusal(ChainRun run, String... from) {
+        ChainRunRecords stored = chains.stored.records(run);
+        return pipeline.explainer()
+                .droppedWork(
+                        pipeline.explainer().forResume(stored),
+                        Stream.of(from).findFirst().map(JobName::new));
     }
 
     static String when(String mode) {

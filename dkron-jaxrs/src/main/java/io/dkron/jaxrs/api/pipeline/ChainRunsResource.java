@@ -180,8 +180,13 @@ public class ChainRunsResource {
             return CompletableFuture.completedStage(OutcomeMapper.of(call, refusal.get()));
         }
         ChainRunRecords records = records(view.run());
+        ChainRunExplainer explainer = situations.chainRunExplainer(call.caller());
+        Optional<Outcome> dropping = explainer.droppedWork(records, from).map(Outcome.NotResumable::new);
+        if (dropping.isPresent()) {
+            return CompletableFuture.completedStage(OutcomeMapper.of(call, dropping.get()));
+        }
         List<String> warnings = new ArrayList<>(view.resumeWarnings(from));
-        warnings.addAll(situations.chainRunExplainer(call.caller()).branchWarnings(records, from));
+        warnings.addAll(explainer.branchWarnings(records, from));
         if (call.query().flag("dry_run")) {
             List<String> restarts = from.map(List::of).orElseGet(view::plannedRestarts).stream()
                     .filter(job -> from.isEmpty()
