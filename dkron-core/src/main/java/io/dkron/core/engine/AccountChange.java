@@ -5,6 +5,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A change of who has access. */
 public sealed interface AccountChange {
@@ -12,11 +15,44 @@ public sealed interface AccountChange {
      * Store an account in place of the one of its name.
      *
      * @param exists whether there must be one already; empty where that does not matter
+     * @param kept parts that the caller did not set. The leader keeps its own, since the sender's copy may be behind
      */
-    record Put(Account account, Optional<Boolean> exists) implements AccountChange {
+    record Put(Account account, Optional<Boolean> exists, Set<Part> kept) implements AccountChange {
         public Put {
             Objects.requireNonNull(account, "account");
             Objects.requireNonNull(exists, "exists");
+            kept = Set.copyOf(kept);
+        }
+
+        public Put(Account account, Optional<Boolean> exists) {
+            this(account, exists, Set.of());
+        }
+
+        /** What is stored in place of that account. */
+        public Account over(Account stored) {
+            return new Account(
+                    account.kind(),
+                    account.name(),
+                    (kept.contains(Part.GRANTS) ? stored : account).grants(),
+                    (kept.contains(Part.SECRET) ? stored : account).secret(),
+                    account.created(),
+                    account.createdBy(),
+                    account.expires(),
+                    account.owner(),
+                    account.lastUsed());
+        }
+    }
+
+    /** What can be changed of a user. */
+    enum Part {
+        GRANTS,
+        SECRET;
+
+        /** Those whose flag is set. */
+        public static Set<Part> of(boolean grants, boolean secret) {
+            return Stream.of(values())
+                    .filter(part -> part == GRANTS ? grants : secret)
+                    .collect(Collectors.toSet());
         }
     }
 

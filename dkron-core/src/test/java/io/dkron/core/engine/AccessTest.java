@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -154,6 +155,23 @@ class AccessTest {
         change(put(withPassword(deploy, "another token of that name")));
         bench.restart(Reason.DOWN);
         assertThat(senders).map(this::admits).containsExactly(true, false, false, false);
+    }
+
+    @Test
+    void aChangeFromAnOldCopyOfAUserUndoesNeitherANewPasswordNorNewGrants() {
+        Account anna = account(Kind.USER, "anna", "edit");
+        Account reader = account(Kind.USER, "anna", "read");
+        change(put(account(Kind.TOKEN, "root", "admin")), put(withPassword(anna, "reset")));
+
+        change(new AccountChange.Put(reader, Optional.of(true), Set.of(AccountChange.Part.SECRET)));
+        assertThat(storedUser("anna")).isEqualTo(withPassword(reader, "reset"));
+        change(new AccountChange.Put(withPassword(anna, "own"), Optional.of(true), Set.of(AccountChange.Part.GRANTS)));
+        assertThat(storedUser("anna")).isEqualTo(withPassword(reader, "own"));
+    }
+
+    private Account storedUser(String name) {
+        String key = bench.layout.keys().account("user", name);
+        return AccountRecords.JSON.read(bench.store.get(key).orElseThrow().value());
     }
 
     @Test

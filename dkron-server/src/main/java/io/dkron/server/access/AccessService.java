@@ -199,7 +199,10 @@ public final class AccessService {
                         workers)
                 .thenCompose(account -> {
                     List<AccountChange> changes = new ArrayList<>();
-                    changes.add(new AccountChange.Put(account, Optional.of(before.isPresent())));
+                    changes.add(new AccountChange.Put(
+                            account,
+                            Optional.of(before.isPresent()),
+                            AccountChange.Part.of(grants.isEmpty(), password.isEmpty())));
                     sessionOf(sender)
                             .filter(session ->
                                     password.isPresent() && session.owner().equals(Optional.of(account.id())))

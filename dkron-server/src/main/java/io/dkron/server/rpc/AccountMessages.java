@@ -8,6 +8,7 @@ import io.dkron.agent.rpc.proto.ForwardTokenUse;
 import io.dkron.core.access.Account;
 import io.dkron.core.access.AccountRecords;
 import io.dkron.core.engine.AccountChange;
+import io.dkron.core.engine.AccountChange.Part;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -37,6 +38,8 @@ final class AccountMessages {
         ForwardAccountChange.Builder message = ForwardAccountChange.newBuilder();
         if (change instanceof AccountChange.Put put) {
             put.exists().ifPresent(message::setExists);
+            message.setKeepGrants(put.kept().contains(Part.GRANTS))
+                    .setKeepSecret(put.kept().contains(Part.SECRET));
             message.setPut(ByteString.copyFrom(AccountRecords.JSON.write(put.account())));
         } else if (change instanceof AccountChange.Remove remove) {
             message.setRemove(id(remove.id()));
@@ -78,7 +81,8 @@ final class AccountMessages {
             case PUT:
                 return new AccountChange.Put(
                         AccountRecords.JSON.read(message.getPut().toByteArray()),
-                        message.hasExists() ? Optional.of(message.getExists()) : Optional.empty());
+                        message.hasExists() ? Optional.of(message.getExists()) : Optional.empty(),
+                        Part.of(message.getKeepGrants(), message.getKeepSecret()));
             case REMOVE:
                 return new AccountChange.Remove(id(message.getRemove()));
             case REMOVE_ALL:

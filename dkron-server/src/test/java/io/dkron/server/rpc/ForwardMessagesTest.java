@@ -18,6 +18,7 @@ import io.dkron.core.access.Grant;
 import io.dkron.core.access.Role;
 import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.backfill.BackfillPlan;
+import io.dkron.core.engine.AccountChange;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.EngineSamples;
 import io.dkron.core.engine.Event;
@@ -45,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ForwardMessagesTest {
@@ -93,6 +95,23 @@ class ForwardMessagesTest {
             ForwardRequest late = new TimeLeft(Duration.ZERO, Optional.empty()).with(message);
             assertThat(RequestMessages.event(message, REQUEST).apply(NOW)).isEqualTo(asked);
             assertThat(RequestMessages.event(late, REQUEST).apply(NOW)).isEqualTo(asked);
+        }
+    }
+
+    @Test
+    void theLeaderLearnsWhichPartOfAUserItKeeps() {
+        Account anna = new Account(
+                Account.Kind.USER,
+                "anna",
+                List.of(new Grant(Role.READ, "")),
+                "hash",
+                NOW,
+                "",
+                Optional.empty(),
+                Optional.empty());
+        for (AccountChange.Part part : AccountChange.Part.values()) {
+            List<AccountChange> changes = List.of(new AccountChange.Put(anna, Optional.of(true), Set.of(part)));
+            assertThat(AccountMessages.read(AccountMessages.of(changes))).isEqualTo(changes);
         }
     }
 

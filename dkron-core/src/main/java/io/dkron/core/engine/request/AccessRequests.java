@@ -79,7 +79,7 @@ public final class AccessRequests {
     }
 
     /**
-     * A change of one's own password is sent as the whole account, with the rights of the server. It must not undo a
+     * An earlier version sends a change of one's own password as the whole account, with the rights of the server. It must not undo a
      * limit that an admin has set since that server read the account.
      */
     private boolean restoresOwnGrants(AccountChange change, Event.ChangeAccess event) {
@@ -90,7 +90,7 @@ public final class AccessRequests {
         Account stored = accounts.get(put.account().id());
         return stored != null
                 && !stored.administers(event.now())
-                && !stored.grants().equals(put.account().grants())
+                && !stored.grants().equals(put.over(stored).grants())
                 && event.request()
                         .origin()
                         .filter(origin -> !origin.login().equals("none")
@@ -110,7 +110,7 @@ public final class AccessRequests {
     private static String apply(AccountChange change, Map<Account.Owner, Account> accounts) {
         if (change instanceof AccountChange.Put put) {
             Account before = accounts.get(put.account().id());
-            Account account = before == null ? put.account() : withUseOf(before, put.account());
+            Account account = before == null ? put.account() : withUseOf(before, put.over(before));
             accounts.put(account.id(), account);
             if (before != null && !before.secret().equals(account.secret())) {
                 removeSessions(account.id(), accounts);
