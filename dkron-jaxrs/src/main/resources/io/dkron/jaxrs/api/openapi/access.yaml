@@ -33,7 +33,7 @@ paths:
     put:
       operationId: changePassword
       summary: Change the caller's password
-      description: A wrong `old` counts as a failed login. While the address has to wait, the response is 429.
+      description: The user's other sessions end. A wrong `old` counts as a failed login. While the address has to wait, the response is 429.
       x-role: read
       requestBody:
         required: true
@@ -229,6 +229,7 @@ paths:
     put:
       operationId: saveUser
       summary: Create a user, or change what is sent
+      description: A new password ends the user's sessions, except the one that sends it.
       x-role: admin
       parameters:
         - $ref: '#/components/parameters/NameInPath'
