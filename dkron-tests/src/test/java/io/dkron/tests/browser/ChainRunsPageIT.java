@@ -85,6 +85,25 @@ class ChainRunsPageIT {
     }
 
     @Test
+    void aResumeThatWouldDropAFailedBranchSaysWhatToRunInstead() {
+        jobs.manual("cut-find", "echo mode=all >> $DKRON_RESULT");
+        save("cut-load", "false", "[{'job':'cut-find','when':{'mode':'all'}}]");
+        visitor.open("/ui/pipelines?q=cut-load");
+        api.post("/v1/jobs/cut-find/run");
+        assertThat(visitor.at("td.c-last")).containsText("cut-load: failed");
+        save("cut-load", "true", "[{'job':'cut-find','when':{'mode':'everything'}}]");
+
+        visitor.at("a.resume").click();
+        assertThat(visitor.at("dialog .banner")).containsText("--from cut-find");
+        visitor.at("dialog button[type=submit]").click();
+        assertThat(visitor.at("dialog .fault")).containsText("would leave out undone work");
+
+        JsonNode run = api.get("/v1/chain-runs?job=cut-load&consistent").json().get(0);
+        Assertions.assertThat(run.path("state").asText()).isEqualTo("failed");
+        Assertions.assertThat(run.path("resumes").asInt()).isZero();
+    }
+
+    @Test
     void branchesShowTheirConditionsAndAToleratedFailureIsNoSuccess() {
         jobs.manual("fork-find", "echo mode=new >> $DKRON_RESULT");
         save("fork-all", "true", "[{'job':'fork-find','when':{'mode':'<b>all</b>'}}]");

@@ -8,6 +8,8 @@ import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,6 +109,45 @@ class CatchUpAccessIT {
             assertThat(send(leader, admin, "GET", "/v1/jobs", "").json()).isEmpty();
         } finally {
             clients.shutdownNow();
+        }
+    }
+
+    /** A server that stood still reads the requests and the revocation at the same time. */
+    @Test
+    void whatWasRevokedWhileAServerStoodStillChangesNothing() throws Exception {
+        try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty()).start()) {
+            Node leader = cluster.leader();
+            Node paused = cluster.followers().get(0);
+            String admin = adminLogin(leader);
+            String old = send(leader, admin, "POST", "/v1/tokens", "{'name':'old','grants':['admin']}")
+                    .json()
+                    .path("token")
+                    .asText();
+            send(paused, admin, "GET", "/v1/jobs?consistent", "");
+            paused.pause();
+            send(leader, admin, "DELETE", "/v1/tokens/old", "");
+            URI address = URI.create(paused.url());
+            List<Socket> clients = new ArrayList<>();
+            for (int i = 0; i < 20; i++) {
+                String job = Api.shell("intruder" + i, "@manually", "true").toString();
+                String request =
+                        "POST /v1/jobs HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n%s"
+                                .formatted(address.getAuthority(), old, job.length(), job);
+                clients.add(new Socket(address.getHost(), address.getPort()));
+                clients.get(i).getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            }
+
+            paused.resume();
+
+            for (Socket client : clients) {
+                try (client) {
+                    client.setSoTimeout(60_000);
+                    assertThat(client.getInputStream().readNBytes(12))
+                            .asString()
+                            .matches("HTTP/1.1 (401|503)");
+                }
+            }
+            assertThat(send(leader, admin, "GET", "/v1/jobs", "").json()).isEmpty();
         }
     }
 
