@@ -63,9 +63,7 @@ export function repeatStep(id, job, button, resumed) {
             note('failed', el('p', {}, about('run.failed', job)), el('p', { class: 'muted' }, say(run ? 'chain.again.running' : 'chain.again.gone')));
             return;
         }
-        formDialog(el('span', {}, about('chain.again.title', job)), [el('p', {}, say('chain.again.effect')),
-            warningsOf(id, job)], say('action.runAgain'),
-            () => resume(id, job).then(resumed));
+        resumeDialog(el('span', {}, about('chain.again.title', job)), [el('p', {}, say('chain.again.effect'))], say('action.runAgain'), { id, from: job }, resumed);
     });
 }
 
@@ -76,24 +74,33 @@ function jobList(names) {
 }
 
 /**
- * The warnings of a resume, or the reason why it will be refused. They fill in when the server has answered.
- * @param {string} id
- * @param {string} [from]
+ * Confirms a resume. Its warnings fill in when the server has answered, and a refusal replaces the effect and the button.
+ * @param {string|Node} title
+ * @param {Node[]} effect
+ * @param {string} go
+ * @param {{id: string, from?: string}} wanted
+ * @param {(warned: boolean) => unknown} resumed
  */
-function warningsOf(id, from) {
-    const node = el('div', { role: 'status' });
+function resumeDialog(title, effect, go, { id, from }, resumed) {
+    const status = el('div', { role: 'status' });
+    const dialog = formDialog(title, [...effect, status], go, () => resume(id, from).then(resumed));
     request(`${chainRunApi(id)}/resume?dry_run`, { method: 'POST', body: from && JSON.stringify({ from }) }).then(
-        ({ data }) => node.append(...data.warnings.map((/** @type {string} */ text) => el('p', { class: 'banner' }, bdi(text)))),
-        (failure) => node.append(failure.kind === 'not-resumable'
-            ? el('p', { class: 'banner' }, bdi(failure.message)) : el('p', { class: 'muted' }, say('chain.resume.unchecked'))));
-    return node;
+        ({ data }) => status.append(...data.warnings.map((/** @type {string} */ text) => el('p', { class: 'banner' }, bdi(text)))),
+        (failure) => {
+            if (failure.kind === 'not-resumable') {
+                effect.forEach((node) => node.parentNode?.removeChild(node));
+                dialog.querySelector('button[type=submit]')?.remove();
+                status.append(el('p', { class: 'banner' }, bdi(failure.message)));
+            } else {
+                status.append(el('p', { class: 'muted' }, say('chain.resume.unchecked')));
+            }
+        });
 }
 
 /** @param {ChainRun} run @param {() => void} resumed */
 export function confirmResume({ id, jobs, restarts = [] }, resumed) {
     const atRoot = !jobs.some((step) => restarts.includes(step.name) && (isBroken(step) || !step.group));
-    formDialog(say('chain.resume.title'), [el('p', {}, say(atRoot ? 'chain.resume.atRoot' : 'chain.resume.effect')), jobList(restarts), warningsOf(id)],
-        say('chain.resume'), () => resume(id).then(resumed));
+    resumeDialog(say('chain.resume.title'), [el('p', {}, say(atRoot ? 'chain.resume.atRoot' : 'chain.resume.effect')), jobList(restarts)], say('chain.resume'), { id }, resumed);
 }
 
 /** @param {ChainRun} run @param {HTMLElement} button @param {() => void} cancelled */

@@ -72,12 +72,23 @@ public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
 
     /** As {@link #whyNot}, with the values that the job inherits from these of its chain run. */
     public Optional<StepReason> whyNotAfter(Map<String, String> chainParams) {
+        return whyNot(inherited(chainParams));
+    }
+
+    /** Whether the values that it inherits from these break its own rules, so that its run fails whatever {@code when} says. */
+    public boolean rejects(Map<String, String> chainParams) {
+        return !ParameterValues.forAttempt(job, inherited(chainParams))
+                .problems()
+                .isEmpty();
+    }
+
+    private Map<String, String> inherited(Map<String, String> chainParams) {
         Map<String, String> inherited = new TreeMap<>(chainParams);
         inherited
                 .keySet()
                 .removeIf(name -> job.get(JobFields.PARAMS).stream()
                         .noneMatch(own -> own.inherit() && own.name().equals(name)));
-        return whyNot(inherited);
+        return inherited;
     }
 
     /** A value that breaks the job's rules must fail its run, and not pass for another branch. */

@@ -16,7 +16,6 @@ import io.dkron.core.job.Lineage;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.verdict.RerunAdvisor;
 import io.dkron.core.verdict.ResumePreparer;
-import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.core.verdict.VerdictState;
 import java.util.ArrayList;
@@ -33,6 +32,7 @@ import java.util.stream.Stream;
 public final class ChainRunExplainer {
     private final JobFacts facts;
     private final VerdictReader verdicts;
+    private final RerunAdvisor advisor;
     private final ResumePlan.JobLookup jobs;
     private final Map<ChainRun, ResumePlan> plans = new HashMap<>();
     private final Map<ChainRun, Boolean> repeated = new HashMap<>();
@@ -40,6 +40,7 @@ public final class ChainRunExplainer {
     public ChainRunExplainer(JobFacts facts, JobArchive archive) {
         this.facts = facts;
         verdicts = facts.verdicts(archive, List.of()).reader();
+        advisor = new RerunAdvisor(verdicts, facts.caller());
         jobs = new ResumePlan.JobLookup(
                 facts.jobs(),
                 facts.dependents()::apply,
@@ -107,18 +108,36 @@ public final class ChainRunExplainer {
      */
     public Optional<String> droppedWork(ChainRunRecords records, Optional<JobName> from) {
         ResumePlan plan = plan(records, from);
-        List<Verdict> restarted = plan.restart().stream()
-                .flatMap(step -> jobs.of(step).stream())
-                .map(job -> verdicts.of(job, records.run()))
-                .toList();
-        return new RerunAdvisor(verdicts, facts.caller())
-                .insteadOf(restarted)
-                .map(advice -> "The resume would leave out undone work: " + advice + ".")
+        // If the failed branch was deleted, nothing is left to restart, and the advice is needed all the same.
+        List<ChainStep> restarted = from.isEmpty() && plan.restart().isEmpty()
+                ? records.steps().stream()
+                        .filter(step -> !step.status().countsAsSuccess())
+                        .toList()
+                : plan.restart();
+        return adviceAgainst(records.run(), restarted)
+                .map(advice -> "The resume would leave out undone work: " + advice)
                 .or(() -> unstarted(records, plan).stream()
-                        .filter(each -> each.isDeadEnd() && each.step().state() == StepState.SUCCESS)
+                        .filter(each -> each.isDeadEnd() && each.step().status().countsAsSuccess())
                         .findFirst()
                         .map(each -> each.step().job() + " would not run again, and nor would another branch: "
                                 + describe(each.why()) + ". Resume from a job above it."));
+    }
+
+    /** The same for marking this job as done. */
+    public Optional<String> droppedByMark(ChainRunRecords records, JobName job) {
+        return adviceAgainst(records.run(), ResumePlan.below(records, job, jobs))
+                .or(() -> records.step(job)
+                        .flatMap(step -> jobs.of(step)
+                                .flatMap(marked ->
+                                        advisor.insteadOfUsing(verdicts.of(marked, records.run()), step.status()))))
+                .map(advice -> "The mark would leave out undone work: " + advice);
+    }
+
+    private Optional<String> adviceAgainst(ChainRun run, List<ChainStep> restarted) {
+        return advisor.insteadOf(restarted.stream()
+                .flatMap(step -> jobs.of(step).stream())
+                .map(job -> verdicts.of(job, run))
+                .toList());
     }
 
     private ResumePlan plan(ChainRunRecords records, Optional<JobName> from) {

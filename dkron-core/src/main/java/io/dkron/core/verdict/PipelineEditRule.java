@@ -17,6 +17,7 @@ import io.dkron.core.outcome.OutcomeRecord;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,11 @@ final class PipelineEditRule {
         if (!job.definition().hasParents() || (verdict.state().isDone() && !verdict.isAdded())) {
             return Optional.empty();
         }
+        // First, since a new result would not help against a parameter.
+        return byParameters(verdict).or(() -> byParents(job, verdict));
+    }
+
+    private Optional<CutOff> byParents(Job job, Verdict verdict) {
         ParentVerdicts parents = verdicts.parentsOf(job, verdict.unit());
         List<Verdict> untaken = parents.deadEnds();
         if (!untaken.isEmpty()) {
@@ -64,9 +70,8 @@ final class PipelineEditRule {
                                     && each.run().isPresent()));
         }
         return whyLeftOut(job.definition(), verdict)
-                .flatMap(why -> why.parents().isEmpty()
-                        ? byParameters(verdict)
-                        : byCondition(verdict, parents, why.parents().get(0)));
+                .flatMap(why -> why.parents().stream().findFirst())
+                .flatMap(fork -> byCondition(verdict, parents, fork));
     }
 
     /** Undone work that the leader would leave out if these ran again. New results are judged by today's conditions. */
@@ -83,9 +88,53 @@ final class PipelineEditRule {
                 .flatMap(each -> verdicts.above(each).stream())
                 .filter(parent -> parent.state() == VerdictState.STALE);
         return Stream.concat(renewed.stream(), staleInputs)
-                .flatMap(each -> cutOff(each).stream())
+                .flatMap(each -> cutOff(each).or(() -> closedGate(each)).stream())
                 .filter(cut -> cut.deadEnds().stream().noneMatch(renewed::contains))
                 .findFirst();
+    }
+
+    /** The branch that the result of this failed run took before an edit, if it takes none now. */
+    Optional<CutOff> droppedByResultOf(Verdict failed, ParentEnd end) {
+        Predicate<JobDefinition> takes = job -> job.needs().stream()
+                .anyMatch(need ->
+                        need.job().equals(failed.job()) && !need.when().isEmpty() && BranchRule.holds(need, end));
+        List<Verdict> branches = branchesAfter(failed).toList();
+        if (branches.stream().map(branch -> verdicts.jobOf(branch).definition()).anyMatch(takes)) {
+            return Optional.empty();
+        }
+        return branches.stream()
+                .filter(branch ->
+                        !branch.state().isDone() && earlierConditions(branch).anyMatch(takes))
+                .findFirst()
+                .map(branch -> new CutOff(branch, List.of(failed)));
+    }
+
+    /** A success above undone work, which its parameters would not start a second time. */
+    private Optional<CutOff> closedGate(Verdict verdict) {
+        return verdict.state() == VerdictState.SUCCESS
+                ? byParameters(verdict).filter(cut -> leadsToUndoneWork(verdict))
+                : Optional.empty();
+    }
+
+    /** The job from which a resume can redo that work; empty if only a new run of the pipeline can. */
+    Optional<Verdict> restartPoint(CutOff cut) {
+        Set<Verdict> tried = new HashSet<>();
+        List<Verdict> points = cut.deadEnds();
+        while (points.size() == 1 && tried.add(points.get(0))) {
+            Verdict point = points.get(0);
+            Job job = verdicts.jobOf(point);
+            // An edit may have cut off that job too, or other work below it.
+            Optional<List<Verdict>> instead = whyLeftOut(job.definition(), point)
+                    .map(why -> why.parents().stream()
+                            .flatMap(fork -> verdicts.parentsOf(job, point.unit()).last(fork).stream())
+                            .toList())
+                    .or(() -> droppedBy(List.of(point)).map(CutOff::deadEnds));
+            if (instead.isEmpty()) {
+                return Optional.of(point);
+            }
+            points = instead.get();
+        }
+        return Optional.empty();
     }
 
     /** Whether a parent that had succeeded for this undone work was deleted, and a new one stands above it, as after a rename. */
@@ -125,12 +174,26 @@ final class PipelineEditRule {
     }
 
     private Optional<CutOff> byParameters(Verdict verdict) {
-        Stream<Verdict> fork = firstJobs(verdict)
+        JobDefinition job = verdicts.jobOf(verdict).definition();
+        if (!job.isSet(JobFields.WHEN)) {
+            return Optional.empty();
+        }
+        Map<String, String> params = storedParams(verdict);
+        BranchRule rule = new BranchRule(job, Map.of());
+        boolean isCut = rule.rejects(params)
+                ? earlierConditions(verdict)
+                        .anyMatch(old -> !new BranchRule(old, Map.of()).rejects(params)
+                                && whyLeftOut(old, verdict).isEmpty())
+                : rule.whyNotAfter(params).isPresent()
+                        && wasNeeded(verdict, used -> true)
+                        && !opensAnotherBranch(forkByParameters(verdict));
+        return isCut ? Optional.of(new CutOff(verdict, List.of())) : Optional.empty();
+    }
+
+    private Stream<Verdict> forkByParameters(Verdict verdict) {
+        return firstJobs(verdict)
                 .flatMap(first -> verdicts.withAllBelow(verdicts.jobOf(first), first.unit()))
                 .filter(each -> verdicts.jobOf(each).definition().isSet(JobFields.WHEN));
-        return wasNeeded(verdict, used -> true) && !opensAnotherBranch(fork)
-                ? Optional.of(new CutOff(verdict, List.of()))
-                : Optional.empty();
     }
 
     /** Why the leader would leave this work out by the {@code when} of that definition. */
@@ -138,16 +201,20 @@ final class PipelineEditRule {
         if (!BranchRule.appliesTo(definition)) {
             return Optional.empty();
         }
-        Map<String, String> params = new HashMap<>();
-        Stream.concat(firstJobs(verdict), Stream.of(verdict)) // its own run knows them if those above are forgotten
-                .flatMap(each -> each.run().flatMap(OutcomeRecord::run).flatMap(OutcomeRecord.Run::params).stream())
-                .forEach(params::putAll);
         return new BranchRule(
                         definition,
                         verdicts.parentsOf(verdicts.jobOf(verdict), verdict.unit())
                                 .ends())
-                .whyNotAfter(params)
+                .whyNotAfter(storedParams(verdict))
                 .filter(why -> why.code().equals(StepReason.WHEN));
+    }
+
+    private Map<String, String> storedParams(Verdict verdict) {
+        Map<String, String> params = new HashMap<>();
+        Stream.concat(firstJobs(verdict), Stream.of(verdict)) // its own run knows them if those above are forgotten
+                .flatMap(each -> each.run().flatMap(OutcomeRecord::run).flatMap(OutcomeRecord.Run::params).stream())
+                .forEach(params::putAll);
+        return params;
     }
 
     private Stream<Verdict> firstJobs(Verdict verdict) {

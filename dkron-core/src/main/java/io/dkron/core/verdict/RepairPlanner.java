@@ -73,7 +73,7 @@ public final class RepairPlanner {
             Set<Verdict> required) {
         this.required = required;
         chains = new ChainRunChooser(verdicts);
-        advisor = new RerunAdvisor(verdicts, caller);
+        advisor = new RerunAdvisor(verdicts, edits, caller);
         this.edits = edits;
         this.scopes = scopes;
         this.verdicts = verdicts;

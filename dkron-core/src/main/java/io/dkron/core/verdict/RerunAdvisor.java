@@ -2,29 +2,48 @@ package io.dkron.core.verdict;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
+import io.dkron.core.chain.ParentEnd;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import java.util.List;
 import java.util.Optional;
 
 /** Tells a caller which job has to run again if a stored result is of no use. It names only jobs that the caller may see. */
 public final class RerunAdvisor {
     private final VerdictReader verdicts;
+    private final PipelineEditRule edits;
     private final Caller caller;
 
     public RerunAdvisor(VerdictReader verdicts, Caller caller) {
+        this(verdicts, new PipelineEditRule(verdicts), caller);
+    }
+
+    RerunAdvisor(VerdictReader verdicts, PipelineEditRule edits, Caller caller) {
         this.verdicts = verdicts;
+        this.edits = edits;
         this.caller = caller;
     }
 
     /** What to do instead of restarting this work; empty unless an edit would then drop undone work (protocol P52). */
     public Optional<String> insteadOf(List<Verdict> restarted) {
-        return new PipelineEditRule(verdicts).droppedBy(restarted).map(this::describe);
+        return edits.droppedBy(restarted).map(this::describe);
+    }
+
+    /** The same for the result of a failed run that is to count as done. */
+    public Optional<String> insteadOfUsing(Verdict failed, ParentEnd end) {
+        return edits.droppedByResultOf(failed, end).map(this::describe);
     }
 
     String describe(PipelineEditRule.CutOff cut) {
-        String fault = "takes no branch since the pipeline was edited, so it has to change";
-        return cut.deadEnds().size() == 1
-                ? whereToBegin(cut.deadEnds().get(0), fault)
-                : "the stored input " + fault + "; " + howToRerun(cut.work());
+        String fault = "takes no branch since the pipeline was edited";
+        return edits.restartPoint(cut)
+                .map(point -> whereToBegin(
+                        point, fault + "; fix that job or the conditions first, or this work will count as not needed"))
+                .orElseGet(() -> "the stored input " + fault + "; "
+                        + (cut.work().unit().hasDefaults()
+                                ? ""
+                                : "a new run counts as other work, so dismiss this afterwards; ")
+                        + howToRerun(cut.work()));
     }
 
     String whereToBegin(Verdict parent, String fault) {
@@ -42,7 +61,14 @@ public final class RerunAdvisor {
         return verdicts.source().graph().roots(work.job()).stream()
                 .filter(root -> caller.may(Role.READ, root.definition()))
                 .findFirst()
-                .map(root -> "to run the pipeline again: dkron job run " + root.name() + " --at " + work.at())
+                .map(root -> "to run the pipeline again" + parameterHint(root) + ": dkron job run " + root.name()
+                        + " --at " + work.at())
                 .orElse("the first job of the pipeline has to run again");
+    }
+
+    private static String parameterHint(Job root) {
+        return root.definition().isSet(JobFields.PARAMS)
+                ? ", with -p for each parameter that must differ from its default"
+                : "";
     }
 }

@@ -9,11 +9,13 @@ import io.dkron.core.access.Grant;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.job.JobName;
 import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.VerdictState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +44,8 @@ class BranchEditTest extends BranchFixture {
             }
             if (resumeRefusal(run).isEmpty()) {
                 assertThat(pipeline.resume(run)).as("nothing to resume").isInstanceOf(Outcome.NotResumable.class);
+            } else {
+                assertThat(resumeRefusal(run)).get().asString().contains(command);
             }
         }
         assertThat(undone).allMatch(job -> pipeline.verdict(job, 2).state().needsRepair());
@@ -124,6 +128,119 @@ class BranchEditTest extends BranchFixture {
         assertThat(resumeRefusal(chains.newest(), "left")).get().asString().startsWith("left would not run again");
         assertThat(resumeRefusal(chains.newest())).isEmpty();
         assertThat(pipeline.during(() -> pipeline.resume(chains.newest()))).containsExactly("join 03-02");
+    }
+
+    private Optional<String> markRefusal(String job) {
+        JobName name = new JobName(job);
+        return pipeline.explainer()
+                .droppedByMark(
+                        pipeline.explainer()
+                                .forMark(chains.stored.records(chains.newest()), name)
+                                .orThrow(),
+                        name);
+    }
+
+    @Test
+    void p52AMarkIsRefusedIfABranchBelowItWouldBeDropped() {
+        runs.save("extract", daily(2));
+        runs.save("rates", "'parent_job':'extract'");
+        String needs = "'needs':[{'job':'rates'},{'job':'extract','when':{'mode':'M'}}]";
+        runs.save("left", needs.replace("M", "all"));
+        passUntil(2, 2);
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.fail("rates", 1);
+        assertThat(markRefusal("rates")).isEmpty();
+        edit("left", needs.replace("M", "everything"));
+
+        assertThat(markRefusal("rates")).get().asString().endsWith("--from extract");
+    }
+
+    @Test
+    void p52AMarkIsRefusedIfTheResultOfTheFailedRunNoLongerTakesABranch() {
+        branches();
+        chains.report(chains.take("extract"), 1, Map.of("mode", "all"));
+        assertThat(markRefusal("extract")).isEmpty();
+        edit("left", when("everything"));
+        assertThat(markRefusal("extract")).get().asString().endsWith("--from extract");
+        edit("right", when("all"));
+        assertThat(markRefusal("extract")).isEmpty();
+    }
+
+    @Test
+    void theBranchThatWasCutOffCanItselfBeMarkedAsDone() {
+        takeLeft();
+        chains.fail("left", 1);
+        runs.save("left", when("everything"));
+
+        assertThat(markRefusal("left")).isEmpty();
+        assertThat(pipeline.during(() -> pipeline.mark(chains.newest(), "left")))
+                .containsExactly("join 03-02");
+    }
+
+    @Test
+    void p52AMarkOfTheFirstJobIsRefusedIfItsParameterTakesNoBranch() {
+        regions();
+        chains.fail("extract", 1);
+        edit("left", inRegion("europe"));
+
+        assertThat(markRefusal("extract")).get().asString().contains("with -p", "dkron job run extract");
+    }
+
+    @Test
+    void p52ANewResultDoesNotHelpIfTheParameterWasRenamedToo() {
+        String both = "'params':{'region':{'default':'','inherit':true}},'when':{'region':'R'},";
+        runs.save("extract", daily(2), "'params':{'region':{'default':'eu'}}");
+        runs.save("left", both.replace("R", "eu") + when("all"));
+        passUntil(2, 2);
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.fail("left", 1);
+        runs.save("left", both.replace("R", "europe") + when("everything"));
+
+        assertLeftUndone("dkron job run extract", "left");
+        assertThat(resumeRefusal(chains.newest(), "extract")).isPresent();
+    }
+
+    @Test
+    void p52AChoiceThatNoLongerExistsNeedsANewRun() {
+        String choice =
+                "'params':{'region':{'type':'choice','values':['R','us'],'default':'us','inherit':true}},'when':{'region':'R'}";
+        runs.save("extract", daily(2), "'params':{'region':{'default':'eu'}}");
+        runs.save("left", "'parent_job':'extract'", choice.replace("R", "eu"));
+        passUntil(2, 2);
+        chains.succeed("extract");
+        chains.fail("left", 1);
+        edit("left", "'parent_job':'extract'", choice.replace("R", "europe"));
+
+        assertLeftUndone("dkron job run extract", "left");
+    }
+
+    @Test
+    void p52ARerunDoesNotCloseASuccessfulGateAboveUndoneWork() {
+        regions();
+        chains.succeed("extract");
+        chains.succeed("left");
+        chains.fail("join", 1);
+        edit("left", inRegion("europe"));
+
+        assertThat(resumeRefusal(chains.newest(), "extract")).get().asString().contains("dkron job run extract");
+        assertThat(pipeline.repair(2, 2)).containsExactly("join 03-02");
+    }
+
+    @Test
+    void p52TheAdviceBeginsAboveAllForksThatWereEdited() {
+        String below = "'needs':[{'job':'left','when':{'size':'S'}}]";
+        runs.save("extract", daily(2));
+        runs.save("left", when("all"));
+        runs.save("join", below.replace("S", "big"));
+        passUntil(2, 2);
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.succeed("left", Map.of("size", "big"));
+        chains.fail("join", 1);
+        runs.save("join", below.replace("S", "large"));
+        assertLeftUndone("--from left", "join");
+
+        runs.save("left", when("everything"));
+        assertLeftUndone("--from extract", "join");
     }
 
     private void renameLeft(String mode) {

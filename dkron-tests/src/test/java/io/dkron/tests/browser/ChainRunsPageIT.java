@@ -95,10 +95,14 @@ class ChainRunsPageIT {
 
         visitor.at("a.resume").click();
         assertThat(visitor.at("dialog .banner")).containsText("--from cut-find");
-        visitor.at("dialog button[type=submit]").click();
-        assertThat(visitor.at("dialog .fault")).containsText("would leave out undone work");
+        assertThat(visitor.at("dialog button[type=submit]")).hasCount(0);
+        visitor.photograph("resume-refused");
 
-        JsonNode run = api.get("/v1/chain-runs?job=cut-load&consistent").json().get(0);
+        String id =
+                api.get("/v1/chain-runs?job=cut-load").json().get(0).path("id").asText();
+        Assertions.assertThat(api.post("/v1/chain-runs/" + id + "/resume").status())
+                .isEqualTo(409);
+        JsonNode run = api.get("/v1/chain-runs/" + id + "?consistent").json();
         Assertions.assertThat(run.path("state").asText()).isEqualTo("failed");
         Assertions.assertThat(run.path("resumes").asInt()).isZero();
     }

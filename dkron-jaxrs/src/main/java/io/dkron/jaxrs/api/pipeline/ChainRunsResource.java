@@ -236,13 +236,15 @@ public class ChainRunsResource {
         Validated<ChainRunRecords> records = situations
                 .chainRunExplainer(Caller.SYSTEM)
                 .forMark(chains.stored().records(view.run()), name);
+        Optional<String> refusal = records.match(
+                prepared -> situations.chainRunExplainer(call.caller()).droppedByMark(prepared, name),
+                problems -> Optional.of(problems.get(0).message()));
         return accepted(
                 call,
                 id,
-                records.problems().isEmpty()
+                refusal.isEmpty()
                         ? chains.mark(request, records.orThrow(), name, reason)
-                        : CompletableFuture.completedStage(new Outcome.NotResumable(
-                                records.problems().get(0).message())));
+                        : CompletableFuture.completedStage(new Outcome.NotResumable(refusal.get())));
     }
 
     @POST
