@@ -209,7 +209,7 @@ final class PipelineEditRule {
                 .filter(why -> why.code().equals(StepReason.WHEN));
     }
 
-    private Map<String, String> storedParams(Verdict verdict) {
+    Map<String, String> storedParams(Verdict verdict) {
         Map<String, String> params = new HashMap<>();
         Stream.concat(firstJobs(verdict), Stream.of(verdict)) // its own run knows them if those above are forgotten
                 .flatMap(each -> each.run().flatMap(OutcomeRecord::run).flatMap(OutcomeRecord.Run::params).stream())

@@ -6,7 +6,9 @@ import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Tells a caller which job has to run again if a stored result is of no use. It names only jobs that the caller may see. */
 public final class RerunAdvisor {
@@ -61,14 +63,18 @@ public final class RerunAdvisor {
         return verdicts.source().graph().roots(work.job()).stream()
                 .filter(root -> caller.may(Role.READ, root.definition()))
                 .findFirst()
-                .map(root -> "to run the pipeline again" + parameterHint(root) + ": dkron job run " + root.name()
-                        + " --at " + work.at())
+                .map(root -> "to run the pipeline again: dkron job run " + root.name() + " --at " + work.at()
+                        + parameters(root, work))
                 .orElse("the first job of the pipeline has to run again");
     }
 
-    private static String parameterHint(Job root) {
-        return root.definition().isSet(JobFields.PARAMS)
-                ? ", with -p for each parameter that must differ from its default"
-                : "";
+    /** Without the values, since the stored ones may be outdated, and the defaults would do other work. */
+    private String parameters(Job root, Verdict work) {
+        Map<String, String> stored = work.unit().hasDefaults() ? Map.of() : edits.storedParams(work);
+        return root.definition().get(JobFields.PARAMS).stream()
+                .filter(parameter -> stored.containsKey(parameter.name())
+                        && !parameter.defaultValue().equals(Optional.of(stored.get(parameter.name()))))
+                .map(parameter -> " -p " + parameter.name() + "=<value>")
+                .collect(Collectors.joining());
     }
 }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -183,7 +184,26 @@ class BranchEditTest extends BranchFixture {
         chains.fail("extract", 1);
         edit("left", inRegion("europe"));
 
-        assertThat(markRefusal("extract")).get().asString().contains("with -p", "dkron job run extract");
+        assertThat(markRefusal("extract")).get().asString().endsWith("dkron job run extract --at 2026-03-02T02:00:00Z");
+    }
+
+    @Test
+    void theAdviceAsksForTheParametersThatWereNotTheDefaults() {
+        regions();
+        chains.succeed("extract");
+        chains.succeed("left");
+        chains.succeed("join");
+        pipeline.request(
+                "extract", RunInput.NONE.withAt(march(2, 2)).withParams(new TreeMap<>(Map.of("region", "us"))));
+        chains.succeed("extract");
+        chains.fail("right", 1);
+        edit("right", inRegion("america"));
+
+        assertThat(resumeRefusal(chains.newest()))
+                .get()
+                .asString()
+                .contains("dismiss")
+                .endsWith("Z -p region=<value>");
     }
 
     @Test
