@@ -152,6 +152,29 @@ class CatchUpAccessIT {
     }
 
     @Test
+    void aServerThatCannotAskALeaderChangesNoMembership() throws Exception {
+        try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty()).start()) {
+            Node leader = cluster.leader();
+            Node alone = cluster.followers().get(0);
+            Node other = cluster.followers().get(1);
+            leader.kill();
+            other.kill();
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(4))
+                    .until(() ->
+                            alone.api().get("/v1/").json().at("/serf/failed").asInt() == 2);
+
+            assertThat(alone.api()
+                            .send("DELETE", "/v1/members/" + other.name(), new byte[0])
+                            .status())
+                    .isEqualTo(503);
+
+            assertThat(alone.api().get("/v1/").json().at("/serf/failed").asInt())
+                    .isEqualTo(2);
+        }
+    }
+
+    @Test
     void theRemediesWorkOnAServerThatHasNotLedSinceItsStart() throws Exception {
         try (Cluster cluster = Cluster.of(base, 1, 0, Optional.empty()).start()) {
             Node server = cluster.leader();
@@ -168,10 +191,6 @@ class CatchUpAccessIT {
                     .until(() -> server.api().get("/health/ready").text().contains("went back in time"));
 
             assertThat(server.api().post("/v1/restore/backup").text()).contains("The file is empty");
-            assertThat(server.api()
-                            .send("DELETE", "/v1/members/nobody", new byte[0])
-                            .status())
-                    .isEqualTo(404);
             assertThat(server.api().post("/v1/store/accept-rollback").status()).isEqualTo(200);
 
             assertThat(server.awaitReady().api().get("/v1/jobs").json()).isEmpty();

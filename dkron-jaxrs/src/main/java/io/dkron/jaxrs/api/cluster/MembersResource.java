@@ -19,7 +19,6 @@ import io.dkron.core.problem.Problems;
 import io.dkron.jaxrs.access.CallerConfirmer;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
-import io.dkron.jaxrs.access.NeedsNoLeader;
 import io.dkron.jaxrs.access.ReadOnly;
 import io.dkron.jaxrs.api.maintenance.CordonsResource;
 import io.dkron.jaxrs.message.Bodies;
@@ -179,7 +178,6 @@ public class MembersResource {
     @DELETE
     @Needs(Role.ADMIN)
     @Path("{name}")
-    @NeedsNoLeader
     public CompletionStage<Response> forget(@Context HttpServletRequest http, @PathParam("name") String name) {
         Call call = Call.of(http);
         Request request = Headers.request(call);

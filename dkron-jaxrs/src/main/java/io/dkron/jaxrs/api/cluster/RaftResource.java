@@ -6,7 +6,6 @@ import io.dkron.core.history.Change.Subject;
 import io.dkron.core.json.JsonOut;
 import io.dkron.jaxrs.access.CallerConfirmer;
 import io.dkron.jaxrs.access.Needs;
-import io.dkron.jaxrs.access.NeedsNoLeader;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Rendered;
@@ -52,7 +51,6 @@ public class RaftResource {
     @DELETE
     @Needs(Role.ADMIN)
     @Path("{id}")
-    @NeedsNoLeader
     public CompletionStage<Response> remove(@Context HttpServletRequest http, @PathParam("id") String id) {
         Call call = Call.of(http);
         RaftOperations raft = raft();
@@ -66,7 +64,6 @@ public class RaftResource {
     @POST
     @Needs(Role.ADMIN)
     @Path("{id}/promote")
-    @NeedsNoLeader
     public CompletionStage<Response> promote(@Context HttpServletRequest http, @PathParam("id") String id) {
         Call call = Call.of(http);
         RaftOperations raft = raft();
