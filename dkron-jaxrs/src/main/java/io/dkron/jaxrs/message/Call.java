@@ -198,7 +198,8 @@ public final class Call {
     public void refuseIfRevoked() {
         boolean admitted =
                 identification instanceof Identification.Known || identification instanceof Identification.Anybody;
-        if (admitted && server.filter(s -> !s.accounts().holds(identification)).isPresent()) {
+        if (admitted
+                && server.filter(s -> !s.accounts().stillAdmits(identification)).isPresent()) {
             throw ApiProblem.of(ProblemType.NOT_LOGGED_IN, "The login was revoked, changed or has expired.");
         }
     }

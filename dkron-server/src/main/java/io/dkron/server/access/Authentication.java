@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 
 /** Finds out who sent a request. Answers from memory; only a password that it does not know yet takes long. Safe for many threads. */
@@ -130,7 +131,7 @@ public final class Authentication {
     }
 
     private Optional<Identification> refusalIfRevoked(Identification admitted) {
-        if (holds(admitted)) {
+        if (stillAdmits(admitted)) {
             return Optional.empty();
         }
         return Optional.of(new Identification.Unknown(
@@ -149,15 +150,26 @@ public final class Authentication {
                 credentials instanceof Credentials.None ? LOG_IN : "the Authorization header cannot be read");
     }
 
-    /** Whether what was shown still gives the caller what it had. */
+    /** Whether what was shown still gives the caller exactly what it had. */
     public boolean holds(Identification admitted) {
+        return holds(admitted, Caller::equals);
+    }
+
+    /** Like {@link #holds}, but the caller may have gained grants. */
+    public boolean stillAdmits(Identification admitted) {
+        return holds(admitted, (before, now) -> now.grants().containsAll(before.grants()));
+    }
+
+    private boolean holds(Identification admitted, BiPredicate<Caller, Caller> suffices) {
         if (!(admitted instanceof Identification.Known known)) {
             return !required();
         } else if (known.until().isPresent()) {
             return clock.instant().isBefore(known.until().get());
         }
         return find(known.shown()).map(Account::secret).equals(Optional.of(known.secretHash()))
-                && known(known.shown()).filter(known.caller()::equals).isPresent();
+                && known(known.shown())
+                        .filter(now -> suffices.test(known.caller(), now))
+                        .isPresent();
     }
 
     /** What the leader must confirm of this caller; empty if its access depends on nothing that is stored. */

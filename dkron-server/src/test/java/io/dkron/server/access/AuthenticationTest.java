@@ -144,6 +144,17 @@ class AuthenticationTest {
     }
 
     @Test
+    void p54AnAddedGrantRefusesNoRequestButEndsAStream() {
+        Grant run = new Grant(Role.RUN, "billing-*");
+        put(account(Kind.USER, "anna", ANNAS_HASH, Optional.empty(), List.of(run)));
+        Identification admitted = identify(ANNA);
+        put(account(Kind.USER, "anna", ANNAS_HASH, Optional.empty(), List.of(run, new Grant(Role.READ, ""))));
+
+        assertThat(authentication.recheckRead(admitted, Duration.ZERO)).isEmpty();
+        assertThat(authentication.holds(admitted)).isFalse();
+    }
+
+    @Test
     void p54TheLeaderIsToldWhatOfTheCallersAccessIsStored() {
         assertThat(authentication.verified(ANYBODY)).contains(new VerifiedAccess.Anonymous());
         put(anna());
