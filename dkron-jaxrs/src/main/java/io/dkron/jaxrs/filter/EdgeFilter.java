@@ -42,6 +42,7 @@ import jakarta.servlet.annotation.WebFilter;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -56,6 +57,7 @@ import java.util.concurrent.TimeUnit;
 @WebFilter(urlPatterns = "/*", asyncSupported = true, dispatcherTypes = DispatcherType.REQUEST)
 public class EdgeFilter implements Filter {
     private static final int BARRIER_SECONDS = 10;
+    private static final Duration NEW_TOKEN_WAIT = Duration.ofMillis(500);
     private static final PathPrefix DASHBOARD = new PathPrefix("/ui");
     private static final String COMPAT = "Dkron-Api-Compat";
 
@@ -111,12 +113,13 @@ public class EdgeFilter implements Filter {
             Call.Server server) {
         static Edge of(
                 Settings settings,
-                String node,
+                ClusterService cluster,
                 Consistency consistency,
                 Authentication authentication,
                 JobService jobs,
                 ClientWriters writers,
                 Call.Server server) {
+            String node = cluster.self().name();
             List<String> hosts = new ArrayList<>(settings.list(Setting.HTTP_HOSTS));
             hosts.add(node);
             hosts.add(settings.httpAddress().host());
@@ -131,7 +134,10 @@ public class EdgeFilter implements Filter {
                     settings.bytes(Setting.HTTP_MAX_BODY),
                     settings.bytes(Setting.HTTP_MAX_RESTORE),
                     consistency,
-                    new Callers(authentication, ClientCertificates.of(settings)),
+                    new Callers(
+                            authentication,
+                            ClientCertificates.of(settings),
+                            new CopyRefresher(consistency, cluster::leads, NEW_TOKEN_WAIT)),
                     new JobReads(jobs, authentication),
                     writers,
                     server);
@@ -143,7 +149,7 @@ public class EdgeFilter implements Filter {
         if (known.isEmpty()) {
             known = Optional.of(Edge.of(
                     settings.get(),
-                    cluster.get().self().name(),
+                    cluster.get(),
                     consistency.get(),
                     access.get().authentication(),
                     jobs.get(),
