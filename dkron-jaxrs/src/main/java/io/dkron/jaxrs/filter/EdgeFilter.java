@@ -20,6 +20,7 @@ import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.access.Authentication;
 import io.dkron.server.access.ClientCertificates;
+import io.dkron.server.access.Credentials;
 import io.dkron.server.access.Identification;
 import io.dkron.server.hook.HookReceiver;
 import io.dkron.server.service.cluster.ClusterService;
@@ -204,6 +205,13 @@ public class EdgeFilter implements Filter {
         return internalHost.dashboard().map(module -> module.getNamedDispatcher("prefixed"));
     }
 
+    /** The key of {@code access init} is no account's token, and must not count as a failed login. */
+    private boolean showsNodeKey(HttpServletRequest request) {
+        return request.getRequestURI().equals("/v1/access/init")
+                && CredentialHeaders.read(request) instanceof Credentials.Token token
+                && access.get().isNodeKey(Optional.of(token.text()));
+    }
+
     private void recordFailedLogin(Call call, HttpServletRequest request) {
         if (call.identification() instanceof Identification.Refused) { // only certificates are
             logins.failed(call, "certificate");
@@ -235,7 +243,7 @@ public class EdgeFilter implements Filter {
                         address)
                 .attached(passed);
 
-        if (!isHook(request)) {
+        if (!isHook(request) && !showsNodeKey(passed)) {
             recordFailedLogin(call, passed);
         }
         OriginPolicy.Decision decision = edge.policy().decide(from);

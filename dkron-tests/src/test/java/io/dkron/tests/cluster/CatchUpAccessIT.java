@@ -152,6 +152,29 @@ class CatchUpAccessIT {
     }
 
     @Test
+    void neitherANewTokenOnAFollowerNorAccessInitIsAFailedLogin() throws Exception {
+        try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty()).start()) {
+            Node leader = cluster.leader();
+            Node follower = cluster.followers().get(0);
+            String admin = adminLogin(leader);
+            for (int i = 0; i < 100; i++) {
+                String token = send(leader, admin, "POST", "/v1/tokens", "{'name':'t" + i + "','grants':['read']}")
+                        .json()
+                        .path("token")
+                        .asText();
+                send(follower, "Bearer " + token, "GET", "/v1/account", "");
+            }
+            String key = Files.readString(leader.data().resolve("access.key")).strip();
+            leader.api().send("POST", "/v1/access/init", new byte[0], "Authorization", "Bearer " + key);
+            send(leader, admin, "DELETE", "/v1/tokens/t0", "");
+
+            assertThat(send(leader, admin, "GET", "/v1/audit?kind=login&consistent", "")
+                            .json())
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void aServerThatCannotAskALeaderChangesNoMembership() throws Exception {
         try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty()).start()) {
             Node leader = cluster.leader();
