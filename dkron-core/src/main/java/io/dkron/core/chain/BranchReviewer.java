@@ -5,10 +5,12 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -29,8 +31,7 @@ public record BranchReviewer(
      */
     public List<ChainStep> takenInsteadOf(ChainStep leftOut, StepReason reason, Collection<ChainStep> all) {
         return all.stream()
-                .filter(step ->
-                        step.status().isNotNeeded() && step.reason().code().equals(StepReason.WHEN))
+                .filter(BranchReviewer::isUntaken)
                 .filter(step -> definition(step)
                         .filter(job -> isOfFork(job, reason) && isNeeded(job, step))
                         .isPresent())
@@ -42,6 +43,51 @@ public record BranchReviewer(
     /** Why {@code when} would keep the step from starting now. */
     public Optional<StepReason> whyNot(ChainStep step) {
         return definition(step).flatMap(job -> whyNot(job, step));
+    }
+
+    /**
+     * Why the step has to fail instead of being left out: the chain run's guard names it, and all values that rule it out are
+     * among those that it was needed for. Only an edit can have that effect.
+     *
+     * @param leftOut as it would be stored
+     */
+    public Optional<StepReason> lostBranch(ChainStep leftOut) {
+        return run.guard().valuesOf(leftOut.job()).flatMap(needed -> lostBranch(leftOut, needed));
+    }
+
+    private Optional<StepReason> lostBranch(ChainStep leftOut, Set<String> needed) {
+        Function<JobName, Optional<ChainStep>> current =
+                job -> job.equals(leftOut.job()) ? Optional.of(leftOut) : steps.apply(job);
+        Set<JobName> causes = Lineage.reachable(
+                List.of(leftOut.job()),
+                job -> current.apply(job)
+                        .filter(step -> step.status().isNotNeeded() && !isUntaken(step))
+                        .map(step -> step.reason().parents())
+                        .orElse(List.of()));
+        List<BranchRule.TestedValue> differing = new ArrayList<>();
+        for (JobName job : causes) {
+            Optional<ChainStep> cause =
+                    current.apply(job).filter(step -> step.status().isNotNeeded());
+            if (cause.isEmpty()) {
+                return Optional.empty(); // the end of a run or another chain run has a part in it
+            }
+            cause.filter(BranchReviewer::isUntaken).ifPresent(step -> differing.addAll(differingValues(step)));
+        }
+        return differing.stream().allMatch(value -> needed.contains(value.digest()))
+                ? differing.stream().findFirst().map(value -> value.asReason(StepReason.NO_BRANCH))
+                : Optional.empty();
+    }
+
+    private List<BranchRule.TestedValue> differingValues(ChainStep step) {
+        return definition(step).stream()
+                .flatMap(job -> new BranchRule(job, endsFor(job, step))
+                        .testedValues(run.origin().params()).stream())
+                .filter(value -> !value.allowed())
+                .toList();
+    }
+
+    private static boolean isUntaken(ChainStep step) {
+        return step.status().isNotNeeded() && step.reason().code().equals(StepReason.WHEN);
     }
 
     private static boolean isOfFork(JobDefinition job, StepReason reason) {

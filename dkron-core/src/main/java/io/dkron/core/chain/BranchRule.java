@@ -7,10 +7,13 @@ import io.dkron.core.job.Join;
 import io.dkron.core.job.Need;
 import io.dkron.core.job.ParameterValues;
 import io.dkron.core.job.ValueCondition;
+import io.dkron.core.json.Json;
+import io.dkron.core.text.Digests;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Judges {@code when} for a job that is about to start (protocol P52). Pure.
@@ -19,6 +22,28 @@ import java.util.TreeMap;
  */
 public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
     private static final int MAX_SHOWN = 100;
+
+    /**
+     * A value that {@code when} tests.
+     *
+     * @param source the parent whose result has it; empty for a parameter
+     */
+    public record TestedValue(List<JobName> source, String key, String value, boolean allowed) {
+        /** The same whichever job tests the value. */
+        public String digest() {
+            return Digests.hex(
+                    Json.write(List.of(source.stream().map(JobName::value).toList(), key, value)), 8);
+        }
+
+        StepReason asReason(String code) {
+            return new StepReason(code, source, key + "=" + quoted(value));
+        }
+
+        @Override
+        public String toString() {
+            return "TestedValue[" + source + " " + key + "]";
+        }
+    }
 
     /**
      * Whether the end meets {@code on}, and has what {@code when} needs to be judged. A parent that was lost, or never started,
@@ -58,7 +83,7 @@ public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
                 .filter(need -> !holds(need, ends.get(need.job())))
                 .toList();
         if (unmet.isEmpty() || (job.get(JobFields.JOIN) == Join.ANY && unmet.size() < judged.size())) {
-            return byParameters(params);
+            return firstDiffering(testedParameters(params));
         }
         for (Need need : unmet) {
             Optional<String> key = need.when().missingKey(ends.get(need.job()).result());
@@ -67,12 +92,20 @@ public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
             }
         }
         Need first = unmet.get(0);
-        return differing(first.when(), ends.get(first.job()).result(), List.of(first.job()));
+        return firstDiffering(tested(first.when(), ends.get(first.job()).result(), List.of(first.job())));
     }
 
     /** As {@link #whyNot}, with the values that the job inherits from these of its chain run. */
     public Optional<StepReason> whyNotAfter(Map<String, String> chainParams) {
         return whyNot(inherited(chainParams));
+    }
+
+    /** All values that its conditions test, with those that it inherits from these of its chain run. */
+    public List<TestedValue> testedValues(Map<String, String> chainParams) {
+        Stream<TestedValue> results = job.needs().stream()
+                .filter(need -> ends.containsKey(need.job()))
+                .flatMap(need -> tested(need.when(), ends.get(need.job()).result(), List.of(need.job())));
+        return Stream.concat(results, testedParameters(inherited(chainParams))).toList();
     }
 
     /** Whether the values that it inherits from these break its own rules, so that its run fails whatever {@code when} says. */
@@ -92,18 +125,23 @@ public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
     }
 
     /** A value that breaks the job's rules must fail its run, and not pass for another branch. */
-    private Optional<StepReason> byParameters(Map<String, String> params) {
+    private Stream<TestedValue> testedParameters(Map<String, String> params) {
         if (!job.isSet(JobFields.WHEN)) {
-            return Optional.empty();
+            return Stream.empty();
         }
         return ParameterValues.forAttempt(job, params)
-                .match(values -> differing(job.get(JobFields.WHEN), values, List.of()), problems -> Optional.empty());
+                .match(values -> tested(job.get(JobFields.WHEN), values, List.of()), problems -> Stream.empty());
     }
 
-    private static Optional<StepReason> differing(
-            ValueCondition when, Map<String, String> values, List<JobName> parent) {
-        return when.differingKey(values)
-                .map(key -> new StepReason(StepReason.WHEN, parent, key + "=" + quoted(values.get(key))));
+    private static Stream<TestedValue> tested(ValueCondition when, Map<String, String> values, List<JobName> source) {
+        return when.allowed().keySet().stream()
+                .filter(values::containsKey)
+                .map(key -> new TestedValue(
+                        source, key, values.get(key), when.allowed().get(key).contains(values.get(key))));
+    }
+
+    private static Optional<StepReason> firstDiffering(Stream<TestedValue> values) {
+        return values.filter(value -> !value.allowed()).findFirst().map(value -> value.asReason(StepReason.WHEN));
     }
 
     /** In quotes, so that a stray space can be seen. */

@@ -1,5 +1,6 @@
 package io.dkron.core.chain;
 
+import io.dkron.core.execution.BranchGuard;
 import io.dkron.core.execution.RunClass;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkUnit;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
  * @param finishedAt empty while it is open
  * @param resume how often it was resumed, and how far the last resume has come
  * @param steps how many steps it had when it ended; 0 while it is open
+ * @param guard set by the request that began or last resumed it
  */
 public record ChainRun(
         String id,
@@ -30,7 +32,8 @@ public record ChainRun(
         Optional<Instant> finishedAt,
         State state,
         Resume resume,
-        int steps) {
+        int steps,
+        BranchGuard guard) {
 
     /**
      * @param resetting it is decided, but not all steps are reset yet (protocol P5)
@@ -117,7 +120,7 @@ public record ChainRun(
     }
 
     public static ChainRun opened(String id, JobName root, Origin origin, Instant now) {
-        return new ChainRun(id, root, origin, now, Optional.empty(), State.RUNNING, Resume.NEVER, 0);
+        return new ChainRun(id, root, origin, now, Optional.empty(), State.RUNNING, Resume.NEVER, 0, BranchGuard.NONE);
     }
 
     /**
@@ -177,7 +180,8 @@ public record ChainRun(
                 Optional.of(now),
                 State.of(all),
                 new Resume(resumes(), false, Optional.empty(), false, 0, resume.timedFrom()),
-                all.size());
+                all.size(),
+                guard);
     }
 
     /** Open again, with its steps still to be reset. For {@code timedFrom}, see {@link Resume}. */
@@ -190,12 +194,13 @@ public record ChainRun(
                 Optional.empty(),
                 State.RUNNING,
                 new Resume(resumes() + 1, true, from, true, resume.rootNumber(), timedFrom),
-                0);
+                0,
+                guard);
     }
 
     /** Open again, since a lost run of it has got its result. */
     public ChainRun reopened() {
-        return new ChainRun(id, root, origin, startedAt, Optional.empty(), State.RUNNING, resume, 0);
+        return new ChainRun(id, root, origin, startedAt, Optional.empty(), State.RUNNING, resume, 0, guard);
     }
 
     public ChainRun afterReset() {
@@ -228,10 +233,14 @@ public record ChainRun(
                 origin.rerun(),
                 Optional.of(unit),
                 origin.previous());
-        return new ChainRun(id, root, named, startedAt, finishedAt, state, resume, steps);
+        return new ChainRun(id, root, named, startedAt, finishedAt, state, resume, steps, guard);
+    }
+
+    public ChainRun withGuard(BranchGuard value) {
+        return new ChainRun(id, root, origin, startedAt, finishedAt, state, resume, steps, value);
     }
 
     private ChainRun withResume(Resume changed) {
-        return new ChainRun(id, root, origin, startedAt, finishedAt, state, changed, steps);
+        return new ChainRun(id, root, origin, startedAt, finishedAt, state, changed, steps, guard);
     }
 }

@@ -1,5 +1,6 @@
 package io.dkron.core.chain;
 
+import io.dkron.core.execution.BranchGuard;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobName;
@@ -55,6 +56,7 @@ public final class ChainRunJson {
             if (run.resume().rootNumber() != 0) {
                 json.number("root_number", run.resume().rootNumber());
             }
+            run.guard().write(json);
         });
     }
 
@@ -83,7 +85,8 @@ public final class ChainRunJson {
                                 in.bool("waiting", false),
                                 in.integer("root_number", 0, Long.MAX_VALUE, 0),
                                 in.time("timed_from")),
-                        count(in, "steps")));
+                        count(in, "steps"),
+                        BranchGuard.read(in)));
     }
 
     public static byte[] write(ChainStep step) {

@@ -64,6 +64,9 @@ public record StepReason(String code, List<JobName> parents, String note) {
     /** The parent's result lacks a key that {@code when} names. */
     public static final String MISSING_KEY = "missing-key";
 
+    /** The step is undone, and an edit has left the value that it was needed for without a branch. The parents are that value's source. */
+    public static final String NO_BRANCH = "no-branch";
+
     public static final String CHAIN_TIMEOUT = "chain-timeout";
 
     /** The job failed, and has {@code allow_failure}. */
@@ -117,6 +120,7 @@ public record StepReason(String code, List<JobName> parents, String note) {
             case MISSING_KEY ->
                 "the result of " + names + " lacks " + (note.isEmpty() ? "a key" : "the key " + note)
                         + " that its condition needs; once that job writes it, resume from there";
+            case NO_BRANCH -> describeLostBranch(names);
             case CHAIN_TIMEOUT -> "it had not ended within its chain_timeout";
             case TOLERATED -> "it failed, which its allow_failure tolerates";
             case INACTIVE -> "it was disabled, or outside starts_at and expires_at";
@@ -134,6 +138,16 @@ public record StepReason(String code, List<JobName> parents, String note) {
             return parents.isEmpty() ? "its branch was not taken" : "the result of " + names + " chose another branch";
         }
         return parents.isEmpty() ? "it has the parameter " + note : "the result of " + names + " has " + note;
+    }
+
+    private String describeLostBranch(String names) {
+        String value = note.isEmpty() ? "a value" : note;
+        return "its work is undone, but "
+                + (parents.isEmpty() ? "the parameters still have " : "the result of " + names + " still has ")
+                + value + ", which takes no branch since the pipeline was edited; "
+                + (parents.isEmpty()
+                        ? "fix the parameter or the conditions, and run the pipeline again"
+                        : "fix that job or the conditions, and resume from there");
     }
 
     @Override

@@ -36,7 +36,8 @@ public final class RunInputJson {
             "repeats",
             "previous",
             "parents",
-            "deadline");
+            "deadline",
+            BranchGuard.FIELD);
     private static final Set<String> TASK_FIELDS = Set.of("key", "sequence", "attempt", "payload");
 
     private RunInputJson() {}

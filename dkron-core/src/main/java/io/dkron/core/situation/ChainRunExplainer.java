@@ -57,7 +57,7 @@ public final class ChainRunExplainer {
         if (!isBroken(run) || run.steps() != steps.size()) {
             return List.of();
         }
-        ChainRunRecords records = forResume(new ChainRunRecords(run, List.copyOf(steps)));
+        ChainRunRecords records = new ResumePreparer(verdicts).preview(new ChainRunRecords(run, List.copyOf(steps)));
         return plan(records).restart().stream().map(ChainStep::job).toList();
     }
 

@@ -176,7 +176,10 @@ final class StepExplainer {
             return linked;
         }
         String command = "dkron chain resume " + run.id()
-                + own.filter(step -> step.reason().code().equals(StepReason.MISSING_KEY)).stream()
+                + own
+                        .filter(step -> Set.of(StepReason.MISSING_KEY, StepReason.NO_BRANCH)
+                                .contains(step.reason().code()))
+                        .stream()
                         .flatMap(step -> facts.visible(step.reason().parents()).stream())
                         .map(parent -> " --from " + parent)
                         .findFirst()

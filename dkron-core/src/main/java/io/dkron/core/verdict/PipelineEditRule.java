@@ -62,9 +62,14 @@ final class PipelineEditRule {
         ParentVerdicts parents = verdicts.parentsOf(job, verdict.unit());
         List<Verdict> untaken = parents.deadEnds();
         if (!untaken.isEmpty()) {
+            Set<Verdict> above =
+                    Lineage.reachable(untaken, each -> each.isUntaken() ? verdicts.above(each) : List.of());
+            if (!verdict.isAdded() && areLeftOutByParameters(above)) {
+                return Optional.of(new CutOff(verdict, List.of()));
+            }
             return byResults(
                     verdict,
-                    Lineage.reachable(untaken, each -> each.isUntaken() ? verdicts.above(each) : List.of()).stream()
+                    above.stream()
                             .filter(each -> !verdict.isAdded()
                                     && !each.isUntaken()
                                     && each.run().isPresent()));
@@ -72,6 +77,41 @@ final class PipelineEditRule {
         return whyLeftOut(job.definition(), verdict)
                 .flatMap(why -> why.parents().stream().findFirst())
                 .flatMap(fork -> byCondition(verdict, parents, fork));
+    }
+
+    /** Whether no new result would take one of these branches. */
+    private boolean areLeftOutByParameters(Set<Verdict> branches) {
+        List<StepReason> reasons = branches.stream()
+                .filter(Verdict::isUntaken)
+                .flatMap(branch -> verdicts.decisionOf(branch).stream()
+                        .filter(decision -> decision.reason().code().equals(StepReason.WHEN))
+                        .map(decision -> whyLeftOut(verdicts.jobOf(branch).definition(), branch)
+                                .orElse(StepReason.NONE)))
+                .toList();
+        return !reasons.isEmpty()
+                && reasons.stream()
+                        .allMatch(why -> why.code().equals(StepReason.WHEN)
+                                && why.parents().isEmpty());
+    }
+
+    /** Whether today's conditions leave out this work, and start a branch in its place that has not run for the same input. */
+    boolean isReplaced(Verdict verdict) {
+        Job job = verdicts.jobOf(verdict);
+        return whyLeftOut(job.definition(), verdict).stream()
+                .flatMap(why -> why.parents().isEmpty()
+                        ? forkByParameters(verdict)
+                        : verdicts
+                                .parentsOf(job, verdict.unit())
+                                .last(why.parents().get(0))
+                                .stream()
+                                .flatMap(this::branchesAfter))
+                .anyMatch(branch -> (branch.isAdded() || wasNotTaken(branch)) && isOpen(branch));
+    }
+
+    /** Whether a {@code when} that the job has had since this work began takes its present input. */
+    boolean metEarlierCondition(Verdict verdict) {
+        return earlierConditions(verdict)
+                .anyMatch(old -> whyLeftOut(old, verdict).isEmpty());
     }
 
     /** Undone work that the leader would leave out if these ran again. New results are judged by today's conditions. */
@@ -197,7 +237,7 @@ final class PipelineEditRule {
     }
 
     /** Why the leader would leave this work out by the {@code when} of that definition. */
-    private Optional<StepReason> whyLeftOut(JobDefinition definition, Verdict verdict) {
+    Optional<StepReason> whyLeftOut(JobDefinition definition, Verdict verdict) {
         if (!BranchRule.appliesTo(definition)) {
             return Optional.empty();
         }
@@ -239,10 +279,19 @@ final class PipelineEditRule {
                                 .isPresent());
         boolean wasStarted = UNFINISHED.contains(verdict.state())
                 && verdict.run().stream().flatMap(run -> run.used().stream()).anyMatch(cause);
-        return wasDropped
-                || wasStarted
-                || earlierConditions(verdict)
-                        .anyMatch(old -> whyLeftOut(old, verdict).isEmpty());
+        return wasDropped || wasStarted || hasLostBranch(verdict) || metEarlierCondition(verdict);
+    }
+
+    /** Whether the leader has found that for the present input. */
+    private boolean hasLostBranch(Verdict verdict) {
+        return verdict.reason().equals(StepReason.NO_BRANCH)
+                && verdicts.decisionOf(verdict)
+                        .filter(decision -> verdicts.above(verdict).stream()
+                                .flatMap(parent -> parent.run().stream())
+                                .noneMatch(run -> run.stamp()
+                                        .at()
+                                        .isAfter(decision.stamp().at())))
+                        .isPresent();
     }
 
     /** The job's definitions with a {@code when} that were replaced after this work had begun. */
@@ -276,11 +325,13 @@ final class PipelineEditRule {
     }
 
     private boolean opensAnotherBranch(Stream<Verdict> fork) {
-        return fork.filter(this::wasNotTaken).anyMatch(branch -> {
-            Job job = verdicts.jobOf(branch);
-            return verdicts.parentsOf(job, branch.unit()).deadEnds().isEmpty()
-                    && whyLeftOut(job.definition(), branch).isEmpty();
-        });
+        return fork.filter(this::wasNotTaken).anyMatch(this::isOpen);
+    }
+
+    private boolean isOpen(Verdict branch) {
+        Job job = verdicts.jobOf(branch);
+        return verdicts.parentsOf(job, branch.unit()).deadEnds().isEmpty()
+                && whyLeftOut(job.definition(), branch).isEmpty();
     }
 
     /** A branch that was added since counts only with undone work below it, since a repair would not run it otherwise. */

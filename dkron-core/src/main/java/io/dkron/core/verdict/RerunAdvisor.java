@@ -39,8 +39,7 @@ public final class RerunAdvisor {
     String describe(PipelineEditRule.CutOff cut) {
         String fault = "takes no branch since the pipeline was edited";
         return edits.restartPoint(cut)
-                .map(point -> whereToBegin(
-                        point, fault + "; fix that job or the conditions first, or this work will count as not needed"))
+                .map(point -> whereToBegin(point, fault + "; fix that job or the conditions first"))
                 .orElseGet(() -> "the stored input " + fault + "; "
                         + (cut.work().unit().hasDefaults()
                                 ? ""

@@ -46,7 +46,24 @@ public record ResumePreparer(VerdictReader verdicts) {
     }
 
     public ChainRunRecords prepare(ChainRunRecords chain) {
-        return chain.run().finishedAt().isEmpty() ? chain : prepare(chain, Set.of());
+        return chain.run().finishedAt().isEmpty() ? chain : guarded(prepare(chain, Set.of()));
+    }
+
+    /** The steps alone, which is enough to tell what a resume would start. */
+    public ChainRunRecords preview(ChainRunRecords chain) {
+        return prepare(chain, Set.of());
+    }
+
+    private ChainRunRecords guarded(ChainRunRecords chain) {
+        List<Job> jobs =
+                chain.steps().stream().flatMap(step -> jobOf(step).stream()).toList();
+        return new ChainRunRecords(
+                new BranchGuardBuilder(verdicts).forResume(chain.run(), jobs),
+                chain.steps(),
+                chain.updated(),
+                chain.seen(),
+                chain.readAt(),
+                chain.repair());
     }
 
     /**
@@ -97,7 +114,7 @@ public record ResumePreparer(VerdictReader verdicts) {
         ChainRunRecords records = resume.isNew()
                 ? new ChainRunRecords(run, List.copyOf(resume.chain().steps().values()))
                 : stored.apply(run);
-        ChainRunRecords prepared = prepare(records, resume.jobs());
+        ChainRunRecords prepared = guarded(prepare(records, resume.jobs()));
         Optional<Job> scoped = verdicts.source()
                 .graph()
                 .jobs()

@@ -39,7 +39,8 @@ public record Verdict(
     public static final String ALONE = "alone";
 
     /** The reasons of a failure without a run. */
-    static final Set<String> FAILED_UNSTARTED = Set.of(StepReason.MISSING_KEY, StepReason.CHAIN_TIMEOUT);
+    static final Set<String> FAILED_UNSTARTED =
+            Set.of(StepReason.MISSING_KEY, StepReason.NO_BRANCH, StepReason.CHAIN_TIMEOUT);
 
     public Verdict {
         runs = List.copyOf(runs);

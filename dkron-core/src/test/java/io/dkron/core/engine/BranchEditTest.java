@@ -341,19 +341,6 @@ class BranchEditTest extends BranchFixture {
         assertThat(pipeline.repair(2, 2)).as("the other parent has that value").containsExactly("join 03-02");
     }
 
-    private static String inRegion(String region) {
-        return "'parent_job':'extract','params':{'region':{'default':'','inherit':true}},'when':{'region':'" + region
-                + "'}";
-    }
-
-    private void regions() {
-        runs.save("extract", daily(2), "'params':{'region':{'default':'eu'}}");
-        runs.save("left", inRegion("eu"));
-        runs.save("right", inRegion("us"));
-        runs.save("join", "'needs':[{'job':'left','optional':true},{'job':'right','optional':true}]");
-        passUntil(2, 2);
-    }
-
     private void failInRegion() {
         regions();
         chains.succeed("extract");
@@ -481,13 +468,6 @@ class BranchEditTest extends BranchFixture {
         pipeline.rerun("publish", 2, true);
 
         assertThat(verdict("join")).isEqualTo("not_needed when");
-    }
-
-    /** As a person does, so that the change is recorded. */
-    private void edit(String job, String... fields) {
-        bench.pass(Duration.ofSeconds(2));
-        bench.recordsSaves = true;
-        runs.save(job, fields);
     }
 
     private static String afterRates(String mode) {

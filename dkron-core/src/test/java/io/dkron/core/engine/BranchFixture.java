@@ -51,4 +51,24 @@ abstract class BranchFixture {
         runs.save("join", "'needs':[{'job':'left','optional':true},{'job':'right','optional':true}]");
         passUntil(2, 2);
     }
+
+    static String inRegion(String region) {
+        return "'parent_job':'extract','params':{'region':{'default':'','inherit':true}},'when':{'region':'" + region
+                + "'}";
+    }
+
+    void regions() {
+        runs.save("extract", daily(2), "'params':{'region':{'default':'eu'}}");
+        runs.save("left", inRegion("eu"));
+        runs.save("right", inRegion("us"));
+        runs.save("join", "'needs':[{'job':'left','optional':true},{'job':'right','optional':true}]");
+        passUntil(2, 2);
+    }
+
+    /** As a person does, so that the change is recorded. */
+    void edit(String job, String... fields) {
+        bench.pass(Duration.ofSeconds(2));
+        bench.recordsSaves = true;
+        runs.save(job, fields);
+    }
 }

@@ -130,7 +130,7 @@ final class BranchModel {
         ready.removeAll(below);
     }
 
-    private Set<String> below(Set<String> jobs) {
+    Set<String> below(Set<String> jobs) {
         Set<String> below = new HashSet<>();
         steps.forEach((job, step) -> {
             if (step.edges().stream().anyMatch(edge -> jobs.contains(edge.parent()) || below.contains(edge.parent()))) {

@@ -13,6 +13,7 @@ import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.MissedFirings;
 import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.RepairPlanner;
 import io.dkron.core.verdict.Verdict;
@@ -55,6 +56,7 @@ final class BranchSimulation {
     private final List<RunOrder> running = new ArrayList<>();
     private final List<String> log = new ArrayList<>();
     private final Map<Integer, Set<String>> editedSince = new HashMap<>();
+    private List<String> undoneBefore = List.of(); // the present request
     private final boolean dry;
     private boolean healthy;
 
@@ -325,6 +327,12 @@ final class BranchSimulation {
     private void follow(int day, String request, List<String> restarted, boolean timed) {
         log.add("day " + day + ": " + request + " of " + restarted + " at " + bench.now);
         BranchModel model = days.get(day);
+        undoneBefore = steps.keySet().stream()
+                .filter(job -> restarted.contains(job)
+                        || !model.cells.containsKey(job)
+                        || !model.state(job).isDone()
+                        || request.equals("repair"))
+                .toList();
         model.restart(restarted, timed, bench.now);
         takeOrders(day);
         while (!running.isEmpty()) {
@@ -369,9 +377,27 @@ final class BranchSimulation {
         model.ended(order.job().value(), exitCode, mode, bench.now);
     }
 
+    /** Whether a step has failed as {@code no-branch}. It must have been undone, and an edit must have left it out. */
+    private boolean hasLostBranch(int day) {
+        BranchModel model = days.get(day);
+        List<String> lost = steps.keySet().stream()
+                .filter(job -> bench.job(job).state().missed().stream()
+                        .anyMatch(miss -> miss.reason() == MissedFirings.Reason.NO_BRANCH))
+                .toList();
+        for (String job : lost) {
+            assertThat(model.state(job)).as(this::history).isEqualTo(State.NOT_NEEDED);
+            assertThat(undoneBefore).as(this::history).contains(job);
+            assertThat(editedAndNowLeftOut(day))
+                    .as(this::history)
+                    .anyMatch(edited ->
+                            edited.equals(job) || model.below(Set.of(edited)).contains(job));
+        }
+        return !lost.isEmpty();
+    }
+
     private void takeOrders(int day) {
         BranchModel model = days.get(day);
-        if (model.overtaken) {
+        if (model.overtaken || hasLostBranch(day)) {
             throw new BeyondModelException();
         }
         assertThat(bench.orders.stream()

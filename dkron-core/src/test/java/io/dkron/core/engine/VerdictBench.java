@@ -19,6 +19,7 @@ import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.Timetable;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.situation.ChainRunExplainer;
+import io.dkron.core.verdict.BranchGuardBuilder;
 import io.dkron.core.verdict.OutcomeMaintainer;
 import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.RepairPlanner;
@@ -130,12 +131,7 @@ final class VerdictBench {
 
     /** As a server does, it looks up the recorded work that the input's time names. */
     void request(String job, RunInput input) {
-        chains.run(
-                job,
-                input.at()
-                        .flatMap(at -> reader.verdicts().reader().repeatedBy(bench.job(job), at, input.params()))
-                        .map(input::withUnit)
-                        .orElse(input));
+        chains.run(job, new BranchGuardBuilder(reader.verdicts().reader()).forRun(bench.job(job), input));
     }
 
     /** Imports what is to be imported, and sweeps the outcomes. */

@@ -14,10 +14,9 @@ import java.util.List;
 /** Starts the branches that an edit has made needed, when another branch of their fork is left out (protocol P52). */
 record BranchReopener(Jobs jobs, OpenChainRuns chains, Writes writes) {
 
-    List<ChainStep> takenInsteadOf(OpenChainRun chain, ChainStep leftOut, StepReason reason) {
+    BranchReviewer reviewer(OpenChainRun chain) {
         return new BranchReviewer(
-                        chain.run(), chain::step, step -> jobs.find(step).map(JobEntry::job))
-                .takenInsteadOf(leftOut, reason, chain.steps());
+                chain.run(), chain::step, step -> jobs.find(step).map(JobEntry::job));
     }
 
     /** Each write is a step of the engine. The branches go last, so that a new leader finds them again. */

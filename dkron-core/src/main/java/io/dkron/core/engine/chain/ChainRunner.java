@@ -241,7 +241,8 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
                 input.rerun(),
                 input.unit(),
                 input.context().previous());
-        OpenChainRun chain = chains.open(ChainRun.opened(id, root.name(), origin, startedAt));
+        OpenChainRun chain = chains.open(ChainRun.opened(id, root.name(), origin, startedAt)
+                .withGuard(input.context().guard()));
         chains.put(
                 chain,
                 ChainStep.of(root.job(), StepState.RUNNING, StepReason.NONE).running(first.group(), startedAt));

@@ -57,7 +57,10 @@ record FollowerStarter(
                 decision.undo().run();
             }
         } else if (verdict.isNotNeeded()) {
-            leaveOut(chain, follower, step.withJoined(joined).notNeeded(verdict.reason(), 0), now);
+            ChainStep untaken = step.withJoined(joined).notNeeded(verdict.reason(), 0);
+            if (!leaveOutOrFail(chain, follower, untaken, firstRun(chain, follower, now), now)) {
+                decision.undo().run();
+            }
         } else if (verdict.state() != StepState.WAITING
                 || known.filter(old -> old.isHeld() == step.isHeld()).isEmpty()) {
             // No gap. Not skipped either, or a resume would start it without its parents once it is enabled.
@@ -67,6 +70,33 @@ record FollowerStarter(
                     (off ? step.become(StepState.NOT_REACHED, StepReason.of(StepReason.INACTIVE)) : step)
                             .withJoined(joined));
         }
+    }
+
+    /** Returns false if the step has failed, since leaving it out would drop undone work (protocol P52). */
+    private boolean leaveOutOrFail(OpenChainRun chain, JobEntry entry, ChainStep step, PendingRun run, Instant now) {
+        Optional<StepReason> lost = reopener().reviewer(chain).lostBranch(step);
+        if (lost.isPresent() && fail(chain, entry, step, lost.get(), run, now)) {
+            return false;
+        }
+        leaveOut(chain, entry, step, now);
+        return true;
+    }
+
+    /** Fails the step without a start. Returns false for a job that is switched off, since that never fails. */
+    private boolean fail(
+            OpenChainRun chain, JobEntry entry, ChainStep step, StepReason why, PendingRun run, Instant now) {
+        PendingRun dropped = run.withInput(inputs.inputOf(chain, entry));
+        if (admission.decide(entry, dropped, now) instanceof AdmissionDecision.Drop drop
+                && drop.reason() == DropReason.INACTIVE) {
+            return false;
+        }
+        chains.record(chain, step.become(StepState.FAILED, why));
+        admission.drop(entry, dropped, DropReason.named(why.code()), now); // so that it is notified
+        return true;
+    }
+
+    private BranchReopener reopener() {
+        return new BranchReopener(parents.jobs(), chains, writes);
     }
 
     private void leaveOut(OpenChainRun chain, JobEntry entry, ChainStep step, Instant now) {
@@ -151,14 +181,8 @@ record FollowerStarter(
                     .mapToLong(parent -> numbered.get(parent).group())
                     .findFirst()
                     .orElse(0);
-            if (settleFork(chain, step, refusal.get(), isRestart)) {
-                leaveOut(chain, entry, step.notNeeded(refusal.get(), group), now);
-            }
-            return true;
-        } else if (refusal.isPresent() && !isInactive(entry, run.withInput(plain), now)) {
-            chains.record(chain, step.become(StepState.FAILED, refusal.get()));
-            admission.drop(
-                    entry, run.withInput(plain), DropReason.named(refusal.get().code()), now); // so that it is notified
+            return settleFork(chain, entry, step.notNeeded(refusal.get(), group), isRestart, run, now);
+        } else if (refusal.isPresent() && fail(chain, entry, step, refusal.get(), run, now)) {
             return false;
         }
         WorkUnit unit = chains.unitOf(chain, entry);
@@ -176,22 +200,26 @@ record FollowerStarter(
     }
 
     /**
-     * Returns false if the step has to be started again before it is left out. A first judgement can be part of a parent's commit,
-     * which has no room for the steps of other branches.
+     * Leaves the step out, and starts the branches that an edit has put in its place. A first judgement can be part of a
+     * parent's commit, which has no room for the steps of other branches, so the step is then only made ready for a restart.
+     *
+     * @return false if its work stays undone
      */
-    private boolean settleFork(OpenChainRun chain, ChainStep step, StepReason reason, boolean isRestart) {
-        BranchReopener reopener = new BranchReopener(parents.jobs(), chains, writes);
-        List<ChainStep> taken = reopener.takenInsteadOf(chain, step, reason).stream()
-                .filter(branch -> isNeeded(chain, branch))
-                .toList();
+    private boolean settleFork(
+            OpenChainRun chain, JobEntry entry, ChainStep untaken, boolean isRestart, PendingRun run, Instant now) {
+        List<ChainStep> taken =
+                reopener().reviewer(chain).takenInsteadOf(untaken, untaken.reason(), chain.steps()).stream()
+                        .filter(branch -> isNeeded(chain, branch))
+                        .toList();
         if (taken.isEmpty()) {
-            return true;
+            return leaveOutOrFail(chain, entry, untaken, run, now);
         }
-        chains.put(chain, step.become(StepState.READY, StepReason.NONE)); // a new leader goes on from here
+        chains.put(chain, untaken.become(StepState.READY, StepReason.NONE)); // a new leader goes on from here
         if (isRestart) {
-            reopener.reopen(chain, taken);
+            reopener().reopen(chain, taken);
+            leaveOut(chain, entry, untaken, now);
         }
-        return isRestart;
+        return true;
     }
 
     /** By the very inputs that its start would get. Two branches that were left out again would reopen each other for ever. */
@@ -207,12 +235,6 @@ record FollowerStarter(
         Map<JobName, ParentEnd> ends = new TreeMap<>(ParentLocator.ended(chain, step.needs()));
         ends.putAll(step.joined());
         return ends;
-    }
-
-    /** A job that is switched off is skipped, and does not fail. */
-    private boolean isInactive(JobEntry entry, PendingRun run, Instant now) {
-        return admission.decide(entry, run, now) instanceof AdmissionDecision.Drop drop
-                && drop.reason() == DropReason.INACTIVE;
     }
 
     /** The job that began the chain run was started by hand if it has parents, so it has no conditions. */

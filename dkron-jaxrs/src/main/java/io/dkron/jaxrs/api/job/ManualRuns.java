@@ -10,6 +10,7 @@ import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.WorkerTarget;
+import io.dkron.core.verdict.BranchGuardBuilder;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
@@ -71,10 +72,9 @@ public class ManualRuns {
 
     /** A time that names recorded work means that work, with its date, whatever has been edited since. */
     private RunInput withRecordedUnit(JobName name, RunInput input) {
-        return input.at()
-                .flatMap(at -> jobs.find(name)
-                        .flatMap(found -> situations.verdicts().reader().repeatedBy(found.job(), at, input.params())))
-                .map(input::withUnit)
+        return jobs.find(name)
+                .filter(any -> input.at().isPresent())
+                .map(found -> new BranchGuardBuilder(situations.verdicts().reader()).forRun(found.job(), input))
                 .orElse(input);
     }
 

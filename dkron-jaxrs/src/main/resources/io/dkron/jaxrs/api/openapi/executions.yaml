@@ -134,6 +134,7 @@ paths:
                         - results-too-large
                         - incomplete-period
                         - missing-key
+                        - no-branch
                         - chain-timeout
                     count: {type: integer, format: int64}
                     first: {type: string, format: date-time}
@@ -425,6 +426,7 @@ components:
             - results-too-large
             - incomplete-period
             - missing-key
+            - no-branch
             - chain-timeout
         count: {type: integer, format: int64}
         first: {type: string, format: date-time}

@@ -425,7 +425,7 @@ components:
                 description: >-
                   why it is in this state, such as parents, condition, overlap, inactive, added, not-in-chain-run,
                   independent-parent, later-instant, period-joined, params-differ, no-timezone, runs-under-way,
-                  ran-elsewhere, taken-over, outdated, when, missing-key, chain-timeout or marked; lost also for a running step
+                  ran-elsewhere, taken-over, outdated, when, missing-key, no-branch, chain-timeout or marked; lost also for a running step
               waits_for: {type: array, items: {type: string}, description: the parents that have not ended}
               blocked_by:
                 type: array

@@ -229,6 +229,7 @@ paths:
                                 - results-too-large
                                 - incomplete-period
                                 - missing-key
+                                - no-branch
                                 - chain-timeout
                             count: {type: integer, format: int64}
                             first: {type: string, format: date-time}

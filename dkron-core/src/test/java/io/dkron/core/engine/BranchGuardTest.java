@@ -1,0 +1,278 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.engine.PipelineBench.daily;
+import static io.dkron.core.engine.PipelineBench.march;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.access.Caller;
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunRecords;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.MissedFirings;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Reruns that get the same value as before, after an edit has left that value without a branch. */
+class BranchGuardTest extends BranchFixture {
+    enum Rerun {
+        RESUME,
+        RESUME_WITH_FAILOVER,
+        NEW_RUN,
+        NEW_RUN_WITH_FAILOVER
+    }
+
+    private void start(Rerun how) {
+        if (how == Rerun.RESUME || how == Rerun.RESUME_WITH_FAILOVER) {
+            assertThat(resumeRefusal(chains.newest(), "extract")).isEmpty();
+            assertThat(pipeline.resume(chains.newest(), "extract")).isInstanceOf(Outcome.Done.class);
+        } else {
+            pipeline.request("extract", RunInput.NONE.withAt(march(2, 2)));
+        }
+        if (how == Rerun.RESUME_WITH_FAILOVER || how == Rerun.NEW_RUN_WITH_FAILOVER) {
+            runs.restart();
+        }
+    }
+
+    /** Returns what has run after {@code extract}. */
+    private List<String> rerun(Rerun how, String mode) {
+        start(how);
+        return pipeline.during(() -> chains.succeed("extract", Map.of("mode", mode)));
+    }
+
+    private void failAt(String job) {
+        branches();
+        chains.succeed("extract", Map.of("mode", "all"));
+        if (job.equals("join")) {
+            chains.succeed("left");
+        }
+        chains.fail(job, 1);
+    }
+
+    private void assertStaysUndone(String job) {
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.FAILED);
+        assertThat(verdict(job)).isEqualTo("failed no-branch");
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+        assertThat(pipeline.plan(2, 2, Caller.SYSTEM).left())
+                .anyMatch(left -> left.why().contains("takes no branch"));
+        assertThat(resumeRefusal(chains.newest())).isPresent();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void p52AFailedBranchFailsAgainUntilItsParentGivesTheRenamedValue(Rerun how) {
+        failAt("left");
+        runs.save("left", when("everything"));
+
+        for (int i = 0; i < 2; i++) {
+            assertThat(rerun(how, "all")).isEmpty();
+            assertStaysUndone("left");
+            assertThat(verdict("join")).startsWith("not_reached");
+        }
+        assertThat(bench.job("left").state().missed())
+                .extracting(MissedFirings::reason)
+                .containsOnly(MissedFirings.Reason.NO_BRANCH);
+
+        assertThat(rerun(how, "everything")).containsExactly("left 03-02", "join 03-02");
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void p52AFailedJoinFailsAgainIfItsSuccessfulBranchWasDeleted(Rerun how) {
+        failAt("join");
+        runs.save("join", "'needs':[{'job':'right','optional':true}]");
+        bench.delete("left", false);
+
+        for (int i = 0; i < 2; i++) {
+            assertThat(rerun(how, "all")).isEmpty();
+            assertStaysUndone("join");
+        }
+        assertThat(rerun(how, "new")).containsExactly("right 03-02", "join 03-02");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void p52AFailedJoinFailsAgainIfTheValueOfItsSuccessfulBranchWasRenamed(Rerun how) {
+        failAt("join");
+        edit("left", when("everything"));
+
+        assertThat(rerun(how, "all")).isEmpty();
+
+        assertStaysUndone("join");
+        assertThat(rerun(how, "everything")).containsExactly("left 03-02", "join 03-02");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void p52TheGuardOutlastsAFailureOfTheParent(Rerun how) {
+        failAt("left");
+        runs.save("left", when("everything"));
+        start(how);
+        chains.fail("extract", 1);
+
+        assertThat(rerun(how, "all")).isEmpty();
+
+        assertStaysUndone("left");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anotherValueMayStillTakeNoBranch(Rerun how) {
+        failAt("left");
+        runs.save("left", when("everything"));
+        rerun(how, "all");
+
+        assertThat(rerun(how, "none")).isEmpty();
+
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+        assertThat(List.of(verdict("left"), verdict("join"))).containsOnly("not_needed when");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void swappedBranchesReplaceEachOther(Rerun how) {
+        branches();
+        runs.save("publish", "'parent_job':'left'");
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.succeed("left");
+        chains.succeed("join");
+        chains.fail("publish", 1);
+        edit("left", when("new"));
+        edit("right", when("all"));
+
+        assertThat(rerun(how, "all")).containsExactly("right 03-02", "join 03-02");
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aNewBranchReplacesTheFailedOne(Rerun how) {
+        failAt("left");
+        edit("left", when("everything"));
+        edit("rates", when("all"));
+
+        assertThat(rerun(how, "all")).containsExactly("rates 03-02");
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void p52ABranchThatAlwaysTookTheValueIsNoReplacement(Rerun how) {
+        branches();
+        runs.save("rates", when("all"));
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.succeed("rates");
+        chains.fail("left", 1);
+        edit("left", when("everything"));
+
+        assertThat(rerun(how, "all")).containsExactly("rates 03-02");
+        assertStaysUndone("left");
+    }
+
+    @Test
+    void aDayThatWasDoneIsJudgedByTodaysConditions() {
+        branches();
+        chains.succeed("extract", Map.of("mode", "all"));
+        pipeline.work();
+        edit("left", when("everything"));
+
+        assertThat(rerun(Rerun.NEW_RUN, "all")).isEmpty();
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "extract"})
+    void p52TheLeaderFailsAStepWhoseEditTheResumingServerHadNotSeen(String from) {
+        failAt("left");
+        ChainRunRecords read = pipeline.explainer().forResume(chains.stored.records(chains.newest()));
+        runs.save("left", when("everything"));
+
+        pipeline.resume(read, Optional.of(from).filter(job -> !job.isEmpty()).map(JobName::new));
+        if (!from.isEmpty()) {
+            chains.succeed("extract", Map.of("mode", "all"));
+        }
+
+        assertStaysUndone("left");
+    }
+
+    @Test
+    void aStepThatHasLostItsBranchRunsOnceTheEditIsUndone() {
+        failAt("left");
+        runs.save("left", when("everything"));
+        rerun(Rerun.RESUME, "all");
+
+        runs.save("left", when("all"));
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("left 03-02", "join 03-02");
+    }
+
+    @Test
+    void aStepThatHasLostItsBranchCanBeMarkedAsDone() {
+        failAt("left");
+        runs.save("left", when("everything"));
+        rerun(Rerun.RESUME, "all");
+
+        assertThat(pipeline.during(() -> pipeline.mark(chains.newest(), "left")))
+                .containsExactly("join 03-02");
+    }
+
+    @Test
+    void aJoinOfAnyParentIsNotNeededOnceItsOnlyMatchingParentGivesAnotherValue() {
+        runs.save("extract", daily(2));
+        runs.save("left", "'parent_job':'extract'");
+        runs.save("rates", "'parent_job':'extract'");
+        runs.save(
+                "join",
+                "'join':'any','needs':[{'job':'left','when':{'mode':'all'}},{'job':'rates','when':{'mode':'all'}}]");
+        passUntil(2, 2);
+        chains.succeed("extract");
+        chains.succeed("left", Map.of("mode", "none"));
+        chains.succeed("rates", Map.of("mode", "all"));
+        chains.fail("join", 1);
+
+        pipeline.resume(chains.newest(), "rates");
+        chains.succeed("rates", Map.of("mode", "none"));
+
+        assertThat(verdict("join")).isEqualTo("not_needed when");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"left", "join"})
+    void p52ANewRunWithTheOldDefaultDoesNotDropUndoneWork(String failed) {
+        regions();
+        chains.succeed("extract");
+        if (failed.equals("join")) {
+            chains.succeed("left");
+        }
+        chains.fail(failed, 1);
+        edit("left", inRegion("europe"));
+
+        assertThat(rerun(Rerun.NEW_RUN, "")).isEmpty();
+        assertStaysUndone(failed);
+        assertThat(resumeRefusal(chains.newest())).get().asString().contains("dkron job run extract");
+
+        edit("extract", daily(2), "'params':{'region':{'default':'europe'}}");
+        assertThat(rerun(Rerun.NEW_RUN, "")).containsExactly("left 03-02", "join 03-02");
+    }
+
+    @Test
+    void p52ANewRunWithTheSameParametersDoesNotDropUndoneWork() {
+        regions();
+        pipeline.work();
+        RunInput input = RunInput.NONE.withAt(march(2, 2)).withParams(new TreeMap<>(Map.of("region", "us")));
+        pipeline.request("extract", input);
+        chains.succeed("extract");
+        chains.fail("right", 1);
+        edit("right", inRegion("america"));
+
+        assertThat(pipeline.during(() -> pipeline.request("extract", input))).containsExactly("extract 03-02");
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.FAILED);
+    }
+}
