@@ -22,12 +22,12 @@ public sealed interface VerifiedAccess {
     }
 
     /** Whether these data would admit the request too. */
-    boolean holdsIn(Source current);
+    boolean holdsIn(Source current, Instant now);
 
     /** There was no user or token, so the caller needed no login. */
     record Anonymous() implements VerifiedAccess {
         @Override
-        public boolean holdsIn(Source current) {
+        public boolean holdsIn(Source current, Instant now) {
             return !current.controlled();
         }
     }
@@ -46,18 +46,18 @@ public sealed interface VerifiedAccess {
         }
 
         @Override
-        public boolean holdsIn(Source current) {
+        public boolean holdsIn(Source current, Instant now) {
             return current.account(id)
-                    .filter(account -> account.secret().equals(secret))
-                    .filter(account -> grantsOf(account, current).containsAll(grants))
+                    .filter(account -> account.secret().equals(secret) && !account.expired(now))
+                    .filter(account -> grantsOf(account, current, now).containsAll(grants))
                     .isPresent();
         }
 
         /** A session without grants of its own has those of its owner. */
-        private static List<Grant> grantsOf(Account account, Source current) {
+        private static List<Grant> grantsOf(Account account, Source current, Instant now) {
             return account.grants().isEmpty()
                     ? account.owner()
-                            .flatMap(current::account)
+                            .flatMap(current::account).filter(owner -> !owner.expired(now))
                             .map(Account::grants)
                             .orElse(List.of())
                     : account.grants();
@@ -81,7 +81,7 @@ public sealed interface VerifiedAccess {
         }
 
         @Override
-        public boolean holdsIn(Source current) {
+        public boolean holdsIn(Source current, Instant now) {
             return current.secretChanged(name).filter(changed::equals).isPresent();
         }
     }

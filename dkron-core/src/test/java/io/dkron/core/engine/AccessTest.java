@@ -18,6 +18,7 @@ import io.dkron.core.secret.Secret;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.Limits;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -155,6 +156,18 @@ class AccessTest {
         change(put(withPassword(deploy, "another token of that name")));
         bench.restart(Reason.DOWN);
         assertThat(senders).map(this::admits).containsExactly(true, false, false, false);
+    }
+
+    @Test
+    void p54ATokenThatHasExpiredSinceItsAdmissionIsRefusedWithItsSession() {
+        Account deploy = account(Kind.TOKEN, "deploy", "edit").expiring(bench.now.plusSeconds(5));
+        change(put(account(Kind.TOKEN, "root", "admin")), put(deploy), put(session(deploy)));
+        List<VerifiedAccess> senders = List.of(shown(deploy, deploy), shown(session(deploy), deploy));
+        assertThat(senders).map(this::admits).containsExactly(true, true);
+
+        bench.pass(Duration.ofSeconds(5));
+
+        assertThat(senders).map(this::admits).containsExactly(false, false);
     }
 
     @Test

@@ -116,7 +116,9 @@ public final class LocalRestoreTarget implements RestoreTarget {
 
     /** The server that received the file may have missed a revocation, and the upload takes as long as its client likes. */
     private void requireAccess(RestoreOptions options) {
-        if (options.verified().filter(access -> !access.holdsIn(parts.access())).isPresent()) {
+        if (options.verified()
+                .filter(access -> !access.holdsIn(parts.access(), parts.clock().instant()))
+                .isPresent()) {
             throw new BackupException(Reason.ACCESS_REVOKED, Outcome.AccessRevoked.DETAIL);
         }
     }

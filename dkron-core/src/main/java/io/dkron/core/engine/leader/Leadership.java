@@ -197,7 +197,7 @@ final class Leadership {
     void ask(Event.Command asked, Instant now) {
         advance(beforeEvent, now);
         parts.stalls.engineChanged();
-        Optional<Outcome> refusal = parts.senders.isRevoked(asked.request())
+        Optional<Outcome> refusal = parts.senders.isRevoked(asked.request(), now)
                 ? Optional.of(new Outcome.AccessRevoked())
                 : members.hold()
                         .refusal(asked.features(), parts.commits.features())

@@ -20,8 +20,8 @@ public final class SenderChecker implements VerifiedAccess.Source {
     }
 
     /** Whether the sender has lost the access with which a server admitted it. */
-    public boolean isRevoked(Request request) {
-        return request.verified().filter(access -> !access.holdsIn(this)).isPresent();
+    public boolean isRevoked(Request request, Instant now) {
+        return request.verified().filter(access -> !access.holdsIn(this, now)).isPresent();
     }
 
     @Override
