@@ -57,7 +57,8 @@ public sealed interface VerifiedAccess {
         private static List<Grant> grantsOf(Account account, Source current, Instant now) {
             return account.grants().isEmpty()
                     ? account.owner()
-                            .flatMap(current::account).filter(owner -> !owner.expired(now))
+                            .flatMap(current::account)
+                            .filter(owner -> !owner.expired(now))
                             .map(Account::grants)
                             .orElse(List.of())
                     : account.grants();

@@ -1,8 +1,10 @@
 package io.dkron.core.engine;
 
 import io.dkron.core.access.Account;
+import io.dkron.core.access.Grant;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -16,16 +18,26 @@ public sealed interface AccountChange {
      *
      * @param exists whether there must be one already; empty where that does not matter
      * @param kept parts that the caller did not set. The leader keeps its own, since the sender's copy may be behind
+     * @param basedOn the stored grants, if the caller has set only their roles or only their nodes; otherwise empty
      */
-    record Put(Account account, Optional<Boolean> exists, Set<Part> kept) implements AccountChange {
+    record Put(Account account, Optional<Boolean> exists, Set<Part> kept, List<Grant> basedOn)
+            implements AccountChange {
         public Put {
             Objects.requireNonNull(account, "account");
             Objects.requireNonNull(exists, "exists");
             kept = Set.copyOf(kept);
+            basedOn = List.copyOf(basedOn);
         }
 
         public Put(Account account, Optional<Boolean> exists) {
-            this(account, exists, Set.of());
+            this(account, exists, Set.of(), List.of());
+        }
+
+        /** Whether it would undo a change of the grants that its sender had not seen. A repetition undoes none. */
+        public boolean conflictsWith(Account stored) {
+            return !basedOn.isEmpty()
+                    && !stored.grants().equals(basedOn)
+                    && !stored.grants().equals(account.grants());
         }
 
         /** What is stored in place of that account. */

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -176,10 +177,30 @@ class AccessTest {
         Account reader = account(Kind.USER, "anna", "read");
         change(put(account(Kind.TOKEN, "root", "admin")), put(withPassword(anna, "reset")));
 
-        change(new AccountChange.Put(reader, Optional.of(true), Set.of(AccountChange.Part.SECRET)));
+        change(new AccountChange.Put(reader, Optional.of(true), Set.of(AccountChange.Part.SECRET), List.of()));
         assertThat(storedUser("anna")).isEqualTo(withPassword(reader, "reset"));
-        change(new AccountChange.Put(withPassword(anna, "own"), Optional.of(true), Set.of(AccountChange.Part.GRANTS)));
+        change(new AccountChange.Put(
+                withPassword(anna, "own"), Optional.of(true), Set.of(AccountChange.Part.GRANTS), List.of()));
         assertThat(storedUser("anna")).isEqualTo(withPassword(reader, "own"));
+    }
+
+    @Test
+    void newRolesFromAnOldCopyDoNotLiftANewLimitToNodes() {
+        Account limited = account(Kind.USER, "anna", "read@team=billing");
+        change(put(account(Kind.TOKEN, "root", "admin")), put(limited));
+        Function<String, AccountChange> editor = seen -> new AccountChange.Put(
+                account(Kind.USER, "anna", seen.replace("read", "edit")),
+                Optional.of(true),
+                Set.of(),
+                account(Kind.USER, "anna", seen).grants());
+
+        assertThat(change(editor.apply("read"))).isInstanceOf(Outcome.AccessRefused.class);
+        assertThat(storedUser("anna")).isEqualTo(limited);
+
+        for (int repetition = 0; repetition < 2; repetition++) {
+            assertThat(change(editor.apply("read@team=billing"))).isEqualTo(new Outcome.AccessChanged());
+            assertThat(storedUser("anna")).isEqualTo(account(Kind.USER, "anna", "edit@team=billing"));
+        }
     }
 
     private Account storedUser(String name) {

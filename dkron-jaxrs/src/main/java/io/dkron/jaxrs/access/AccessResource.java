@@ -109,7 +109,9 @@ public class AccessResource {
         List<Grant> wanted =
                 AccessJson.limited(grants.orElse(stored), nodes.orElseGet(() -> NodeLimit.sharedBy(stored)), problems);
         AccessJson.check(problems);
-        Optional<List<Grant>> changed = Optional.of(wanted).filter(all -> grants.isPresent() || nodes.isPresent());
+        Optional<AccessService.GrantChange> changed = Optional.of(new AccessService.GrantChange(
+                        wanted, grants.isPresent() && nodes.isPresent() ? List.of() : stored))
+                .filter(any -> grants.isPresent() || nodes.isPresent());
         return done(
                         call,
                         access.saveUser(
@@ -119,7 +121,7 @@ public class AccessResource {
                                 changed,
                                 call.caller().name(),
                                 call.identification()))
-                .thenApply(answer -> warned(answer, changed.orElse(List.of())));
+                .thenApply(answer -> warned(answer, changed.isPresent() ? wanted : List.of()));
     }
 
     /** A job on a server can read its keys, so an editor whose jobs get there is not really limited. */

@@ -83,6 +83,9 @@ public final class AccessService {
         }
     }
 
+    /** @param basedOn see {@link AccountChange.Put} */
+    public record GrantChange(List<Grant> wanted, List<Grant> basedOn) {}
+
     /** Whether a text that is sent as a password is taken for a token. */
     public static boolean looksLikeToken(String password) {
         return password.startsWith(Secrets.PREFIX);
@@ -180,7 +183,7 @@ public final class AccessService {
             Supplier<Request> request,
             String name,
             Optional<String> password,
-            Optional<List<Grant>> grants,
+            Optional<GrantChange> grants,
             String creator,
             Identification sender) {
         Optional<Account> before = find(Kind.USER, name);
@@ -188,7 +191,9 @@ public final class AccessService {
                         () -> new Account(
                                 Kind.USER,
                                 name,
-                                grants.or(() -> before.map(Account::grants)).orElse(List.of()),
+                                grants.map(GrantChange::wanted)
+                                        .or(() -> before.map(Account::grants))
+                                        .orElse(List.of()),
                                 password.map(secrets::ofPassword)
                                         .or(() -> before.map(Account::secret))
                                         .orElse(""),
@@ -202,7 +207,8 @@ public final class AccessService {
                     changes.add(new AccountChange.Put(
                             account,
                             Optional.of(before.isPresent()),
-                            AccountChange.Part.of(grants.isEmpty(), password.isEmpty())));
+                            AccountChange.Part.of(grants.isEmpty(), password.isEmpty()),
+                            grants.map(GrantChange::basedOn).orElse(List.of())));
                     sessionOf(sender)
                             .filter(session ->
                                     password.isPresent() && session.owner().equals(Optional.of(account.id())))

@@ -7,6 +7,7 @@ import io.dkron.agent.rpc.proto.ForwardChangeAccess;
 import io.dkron.agent.rpc.proto.ForwardTokenUse;
 import io.dkron.core.access.Account;
 import io.dkron.core.access.AccountRecords;
+import io.dkron.core.access.Grant;
 import io.dkron.core.engine.AccountChange;
 import io.dkron.core.engine.AccountChange.Part;
 import java.time.Instant;
@@ -40,6 +41,7 @@ final class AccountMessages {
             put.exists().ifPresent(message::setExists);
             message.setKeepGrants(put.kept().contains(Part.GRANTS))
                     .setKeepSecret(put.kept().contains(Part.SECRET));
+            put.basedOn().forEach(grant -> message.addBasedOn(grant.toString()));
             message.setPut(ByteString.copyFrom(AccountRecords.JSON.write(put.account())));
         } else if (change instanceof AccountChange.Remove remove) {
             message.setRemove(id(remove.id()));
@@ -71,6 +73,10 @@ final class AccountMessages {
                 .toList();
     }
 
+    private static Grant grant(String text) {
+        return Grant.parse(text).orElseThrow(() -> new IllegalArgumentException("unknown grant " + text));
+    }
+
     private static AccountChange use(ForwardTokenUse message) {
         return new AccountChange.Used(
                 message.getToken(), message.getSecret(), Instant.ofEpochSecond(message.getHourSeconds()));
@@ -82,7 +88,10 @@ final class AccountMessages {
                 return new AccountChange.Put(
                         AccountRecords.JSON.read(message.getPut().toByteArray()),
                         message.hasExists() ? Optional.of(message.getExists()) : Optional.empty(),
-                        Part.of(message.getKeepGrants(), message.getKeepSecret()));
+                        Part.of(message.getKeepGrants(), message.getKeepSecret()),
+                        message.getBasedOnList().stream()
+                                .map(AccountMessages::grant)
+                                .toList());
             case REMOVE:
                 return new AccountChange.Remove(id(message.getRemove()));
             case REMOVE_ALL:

@@ -110,7 +110,8 @@ class ForwardMessagesTest {
                 Optional.empty(),
                 Optional.empty());
         for (AccountChange.Part part : AccountChange.Part.values()) {
-            List<AccountChange> changes = List.of(new AccountChange.Put(anna, Optional.of(true), Set.of(part)));
+            List<AccountChange> changes =
+                    List.of(new AccountChange.Put(anna, Optional.of(true), Set.of(part), anna.grants()));
             assertThat(AccountMessages.read(AccountMessages.of(changes))).isEqualTo(changes);
         }
     }

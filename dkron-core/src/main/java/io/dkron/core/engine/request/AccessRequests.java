@@ -110,6 +110,9 @@ public final class AccessRequests {
     private static String apply(AccountChange change, Map<Account.Owner, Account> accounts) {
         if (change instanceof AccountChange.Put put) {
             Account before = accounts.get(put.account().id());
+            if (before != null && put.conflictsWith(before)) {
+                return "the grants of " + name(before.id()) + " were changed at the same time; try again";
+            }
             Account account = before == null ? put.account() : withUseOf(before, put.over(before));
             accounts.put(account.id(), account);
             if (before != null && !before.secret().equals(account.secret())) {
