@@ -198,6 +198,34 @@ class CatchUpAccessIT {
     }
 
     @Test
+    void anAccountMakesAServerLeaveOnlyWithTheLeadersConfirmation() throws Exception {
+        try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty()).start()) {
+            Node leader = cluster.leader();
+            Node alone = cluster.followers().get(0);
+            Node other = cluster.followers().get(1);
+            String admin = adminLogin(leader);
+            send(alone, admin, "GET", "/v1/jobs?consistent", "");
+            leader.pause();
+            other.pause();
+
+            assertThat(alone.api()
+                            .send("POST", "/v1/leave", new byte[0], "Authorization", admin)
+                            .status())
+                    .isEqualTo(503);
+
+            leader.resume();
+            other.resume();
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(4))
+                    .until(() -> alone.api()
+                                    .send("GET", "/v1/jobs?consistent", new byte[0], "Authorization", admin)
+                                    .status()
+                            == 200);
+            send(alone, admin, "POST", "/v1/leave", "");
+        }
+    }
+
+    @Test
     void theRemediesWorkOnAServerThatHasNotLedSinceItsStart() throws Exception {
         try (Cluster cluster = Cluster.of(base, 1, 0, Optional.empty()).start()) {
             Node server = cluster.leader();

@@ -1,6 +1,7 @@
 package io.dkron.jaxrs.api.cluster;
 
 import io.dkron.core.access.Role;
+import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberJson;
 import io.dkron.core.cluster.MemberStatus;
@@ -39,6 +40,8 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The node and its cluster: index, leader, busy, pause, leave. */
@@ -158,8 +161,42 @@ public class ClusterResource {
     @NeedsNoLeader
     public CompletionStage<Response> leave(@Context HttpServletRequest http) {
         Call call = Call.of(http);
-        history.note(Headers.request(call), new Subject("member", cluster.self().name()), "asked to leave");
-        return Failures.answered(call, cluster.leave().thenApply(answer -> {
+        return Failures.answered(
+                call,
+                refusalToLeave(call)
+                        .thenCompose(refusal ->
+                                refusal.map(CompletableFuture::completedStage).orElseGet(() -> leave(call))));
+    }
+
+    /**
+     * This server's accounts may be behind, so a stored account needs the leader's confirmation. A cluster without accounts can
+     * be taken apart without a leader (protocol P54).
+     */
+    private CompletionStage<Optional<Response>> refusalToLeave(Call call) {
+        CompletionStage<Outcome> announced = history.announce(
+                Headers.request(call), new Subject("member", cluster.self().name()), "asked to leave");
+        boolean byAccount = call.verified()
+                .filter(VerifiedAccess.ByAccount.class::isInstance)
+                .isPresent();
+        if (!byAccount && (call.verified().isEmpty() || cluster.leader().isEmpty())) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+        return announced.thenApply(outcome -> {
+            if (outcome instanceof Outcome.AccessRevoked) {
+                return Optional.of(OutcomeMapper.of(call, outcome));
+            }
+            return outcome.done() || !byAccount
+                    ? Optional.empty()
+                    : Optional.of(
+                            ProblemAnswers.of(
+                                    call,
+                                    ProblemType.NO_LEADER,
+                                    "No leader has confirmed your access, so this server stays. Try again, or use dkron leave."));
+        });
+    }
+
+    private CompletionStage<Response> leave(Call call) {
+        return cluster.leave().thenApply(answer -> {
             if (answer == ClusterService.LeaveAnswer.LAST_SERVER) {
                 return ProblemAnswers.of(
                         call, ProblemType.LAST_SERVER, "This is the last server, and agents still need it.");
@@ -168,7 +205,7 @@ public class ClusterResource {
                     ? Response.ok().build()
                     : call.ok(Rendered.json(json -> json.startObject().endObject()))
                             .build();
-        }));
+        });
     }
 
     private CompletionStage<Response> pause(Call call, boolean paused) {

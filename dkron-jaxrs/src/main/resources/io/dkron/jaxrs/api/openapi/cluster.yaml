@@ -61,7 +61,7 @@ paths:
     post:
       operationId: leave
       summary: Leave the cluster and end the process
-      description: The node waits for running executions, transfers the leadership, leaves, responds and exits.
+      description: The node waits for running executions, transfers the leadership, leaves, responds and exits. A stored user or token gets 503 unless a leader confirms its access.
       x-role: admin
       responses:
         '200':

@@ -246,6 +246,7 @@ paths:
     post:
       operationId: markChainStep
       summary: Mark a failed step as done, and continue below it
+      description: The response is 409 if an edited `when` would then leave out undone work without another branch in its place.
       x-role: run
       parameters:
         - $ref: '#/components/parameters/IdInPath'

@@ -2,6 +2,7 @@ package io.dkron.server.service.job;
 
 import io.dkron.core.access.Origin;
 import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.Change.Subject;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Reads what people changed. May wait for the store, and throws {@link io.dkron.core.store.StoreException} if it cannot be read.
@@ -65,9 +67,21 @@ public final class HistoryService {
      * Records a change that was made outside the store. Returns at once; if the leader cannot store the record, the log has it.
      */
     public void note(Request request, Subject what, String action) {
-        Request unchecked = request.verifiedBy(Optional.empty()); // what was done is recorded even after a revocation
-        leader.ask(unchecked, now -> new Event.Note(now, unchecked, what, action))
-                .thenAccept(outcome -> {
+        announce(
+                request.verifiedBy(Optional.empty()),
+                what,
+                action); // what was done is recorded even after a revocation
+    }
+
+    /** The same in a request of this node, for what has no request of its own. */
+    public void note(Origin origin, Subject what, String action) {
+        note(Request.system(UUID.randomUUID().toString(), false).from(origin), what, action);
+    }
+
+    /** Records what the caller is about to do outside the store. The leader refuses that if the caller has lost its access. */
+    public CompletionStage<Outcome> announce(Request request, Subject what, String action) {
+        return leader.ask(request, now -> new Event.Note(now, request, what, action))
+                .thenApply(outcome -> {
                     if (!outcome.done()) {
                         LOG.log(
                                 Level.WARNING,
@@ -78,12 +92,8 @@ public final class HistoryService {
                                 request.origin().map(Origin::caller).orElse(""),
                                 outcome.getClass().getSimpleName());
                     }
+                    return outcome;
                 });
-    }
-
-    /** The same in a request of this node, for what has no request of its own. */
-    public void note(Origin origin, Subject what, String action) {
-        note(Request.system(UUID.randomUUID().toString(), false).from(origin), what, action);
     }
 
     /** See {@link ChangeRepository#newest}. */
