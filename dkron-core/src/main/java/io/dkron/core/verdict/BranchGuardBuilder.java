@@ -107,9 +107,7 @@ public final class BranchGuardBuilder {
 
     /** Whether its present input takes this branch, or did so before an edit. */
     private boolean wasTaken(Verdict step) {
-        return edits.whyLeftOut(verdicts.jobOf(step).definition(), step).isEmpty()
-                || edits.cutOff(step).isPresent()
-                || edits.metEarlierCondition(step);
+        return edits.meetsSomeCondition(step) || edits.cutOff(step).isPresent();
     }
 
     private List<String> testedBy(Verdict step) {

@@ -108,10 +108,10 @@ final class PipelineEditRule {
                 .anyMatch(branch -> (branch.isAdded() || wasNotTaken(branch)) && isOpen(branch));
     }
 
-    /** Whether a {@code when} that the job has had since this work began takes its present input. */
-    boolean metEarlierCondition(Verdict verdict) {
-        return earlierConditions(verdict)
-                .anyMatch(old -> whyLeftOut(old, verdict).isEmpty());
+    /** Whether its present input has all that its {@code when} asks for, or one that it has had since this work began. */
+    boolean meetsSomeCondition(Verdict verdict) {
+        return Stream.concat(Stream.of(verdicts.jobOf(verdict).definition()), earlierConditions(verdict))
+                .anyMatch(definition -> whyNot(definition, verdict).isEmpty());
     }
 
     /** Undone work that the leader would leave out if these ran again. New results are judged by today's conditions. */
@@ -237,7 +237,11 @@ final class PipelineEditRule {
     }
 
     /** Why the leader would leave this work out by the {@code when} of that definition. */
-    Optional<StepReason> whyLeftOut(JobDefinition definition, Verdict verdict) {
+    private Optional<StepReason> whyLeftOut(JobDefinition definition, Verdict verdict) {
+        return whyNot(definition, verdict).filter(why -> why.code().equals(StepReason.WHEN));
+    }
+
+    private Optional<StepReason> whyNot(JobDefinition definition, Verdict verdict) {
         if (!BranchRule.appliesTo(definition)) {
             return Optional.empty();
         }
@@ -245,8 +249,7 @@ final class PipelineEditRule {
                         definition,
                         verdicts.parentsOf(verdicts.jobOf(verdict), verdict.unit())
                                 .ends())
-                .whyNotAfter(storedParams(verdict))
-                .filter(why -> why.code().equals(StepReason.WHEN));
+                .whyNotAfter(storedParams(verdict));
     }
 
     Map<String, String> storedParams(Verdict verdict) {
@@ -279,7 +282,11 @@ final class PipelineEditRule {
                                 .isPresent());
         boolean wasStarted = UNFINISHED.contains(verdict.state())
                 && verdict.run().stream().flatMap(run -> run.used().stream()).anyMatch(cause);
-        return wasDropped || wasStarted || hasLostBranch(verdict) || metEarlierCondition(verdict);
+        return wasDropped
+                || wasStarted
+                || hasLostBranch(verdict)
+                || earlierConditions(verdict)
+                        .anyMatch(old -> whyLeftOut(old, verdict).isEmpty());
     }
 
     /** Whether the leader has found that for the present input. */

@@ -177,6 +177,20 @@ class BranchGuardTest extends BranchFixture {
     }
 
     @Test
+    void aStepThatLackedAKeyWasNotKnownToBeNeeded() {
+        runs.save("extract", daily(2));
+        runs.save("left", "'needs':[{'job':'extract','when':{'mode':'all','size':'big'}}]");
+        passUntil(2, 2);
+        chains.succeed("extract", Map.of("mode", "new"));
+        assertThat(verdict("left")).isEqualTo("failed missing-key");
+
+        start(Rerun.RESUME);
+        chains.succeed("extract", Map.of("mode", "new", "size", "big"));
+
+        assertThat(verdict("left")).isEqualTo("not_needed when");
+    }
+
+    @Test
     void aDayThatWasDoneIsJudgedByTodaysConditions() {
         branches();
         chains.succeed("extract", Map.of("mode", "all"));

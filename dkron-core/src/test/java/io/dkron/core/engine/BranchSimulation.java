@@ -66,18 +66,29 @@ final class BranchSimulation {
         bench.recordsSaves = true;
     }
 
-    /** Returns false if it ends early, in a state that {@link BranchTest} covers instead. */
-    boolean run() {
+    /** It ends early in the states that {@link BranchTest} and {@link BranchGuardTest} cover instead. */
+    enum End {
+        COMPLETE,
+        OVERTAKEN,
+        LOST_BRANCH
+    }
+
+    End run() {
         try {
             runDays();
-            return true;
+            return End.COMPLETE;
         } catch (BeyondModelException e) {
-            return false;
+            return e.end;
         }
     }
 
     private static final class BeyondModelException extends RuntimeException {
         private static final long serialVersionUID = 1;
+        private final End end;
+
+        BeyondModelException(End end) {
+            this.end = end;
+        }
     }
 
     private void runDays() {
@@ -397,8 +408,10 @@ final class BranchSimulation {
 
     private void takeOrders(int day) {
         BranchModel model = days.get(day);
-        if (model.overtaken || hasLostBranch(day)) {
-            throw new BeyondModelException();
+        if (model.overtaken) {
+            throw new BeyondModelException(End.OVERTAKEN);
+        } else if (hasLostBranch(day)) {
+            throw new BeyondModelException(End.LOST_BRANCH);
         }
         assertThat(bench.orders.stream()
                         .map(order -> order.job().value())

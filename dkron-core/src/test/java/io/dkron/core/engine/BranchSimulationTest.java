@@ -3,6 +3,7 @@ package io.dkron.core.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.engine.BranchModel.State;
+import io.dkron.core.engine.BranchSimulation.End;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class BranchSimulationTest {
     private static final List<Long> RARE_SEEDS = List.of(
+            9L, // a step that lacks one key, and is ruled out by a parameter
             91L, // a failed handler with an edited condition, below a failed first job
             186L, // a stale branch with an edited condition
             252L, // an edited condition below a stale job
@@ -26,7 +28,7 @@ class BranchSimulationTest {
     void p52EachStepStartsStopsAndCountsAsTheModelSays() {
         long first = Long.getLong("dkron.tests.seed", 1);
         Set<State> seen = EnumSet.of(State.PENDING, State.RUNNING);
-        List<Boolean> finished = new ArrayList<>();
+        List<End> finished = new ArrayList<>();
         SoftAssertions seeds = new SoftAssertions();
 
         for (long seed = first; seed < first + Integer.getInteger("dkron.branch.seeds", 10); seed++) {
@@ -41,9 +43,11 @@ class BranchSimulationTest {
                 .as("seed " + seed)
                 .doesNotThrowAnyException());
         seeds.assertAll();
-        int early = Collections.frequency(finished, false);
-        System.out.println("seeds that ended early: " + early);
+        int early = Collections.frequency(finished, End.OVERTAKEN);
+        System.out.println("seeds that were overtaken: " + early + ", that lost a branch: "
+                + Collections.frequency(finished, End.LOST_BRANCH));
         assertThat(early).isLessThanOrEqualTo(1 + finished.size() / 10);
+        assertThat(Collections.frequency(finished, End.COMPLETE)).isGreaterThanOrEqualTo(finished.size() / 3);
         assertThat(seen).containsExactlyInAnyOrder(State.values());
     }
 }
