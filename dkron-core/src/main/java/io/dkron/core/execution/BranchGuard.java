@@ -21,13 +21,13 @@ import java.util.stream.Collectors;
 public record BranchGuard(SortedMap<String, String> steps) {
     public static final BranchGuard NONE = new BranchGuard(Collections.emptySortedMap());
 
-    static final String FIELD = "guard";
+    public static final String FIELD = "guard";
 
     /** It is stored with a chain run and with executions, which must fit into one record of every store. */
     private static final int MAX_LENGTH = 16 << 10;
 
     public BranchGuard {
-        steps = RunInput.copyOf(steps);
+        steps = SortedMaps.copyOf(steps);
     }
 
     /** @param needed in the order of their importance; those beyond the size limit are not guarded */

@@ -28,7 +28,7 @@ public record ChainContext(
     private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(10);
 
     public ChainContext {
-        parents = RunInput.copyOf(parents);
+        parents = SortedMaps.copyOf(parents);
     }
 
     public ChainContext withPrevious(Optional<Instant> value) {

@@ -84,7 +84,7 @@ public record Execution(
         Objects.requireNonNull(output, "output");
         processorErrors = List.copyOf(processorErrors);
         Objects.requireNonNull(input, "input");
-        result = RunInput.copyOf(result);
+        result = SortedMaps.copyOf(result);
         Objects.requireNonNull(firstNode, "firstNode");
         Objects.requireNonNull(details, "details");
         if (state.ended() != finishedAt.isPresent()) {

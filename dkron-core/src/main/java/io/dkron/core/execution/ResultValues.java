@@ -28,7 +28,7 @@ public record ResultValues(SortedMap<String, String> values, String warning) {
     private static final String TOO_LARGE = "it is larger than " + (MAX_BYTES >> 10) + " KiB";
 
     public ResultValues {
-        values = RunInput.copyOf(values);
+        values = SortedMaps.copyOf(values);
         Objects.requireNonNull(warning, "warning");
     }
 

@@ -2,7 +2,6 @@ package io.dkron.core.execution;
 
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -59,15 +58,11 @@ public record RunInput(
         Objects.requireNonNull(chain, "chain");
         Objects.requireNonNull(backfill, "backfill");
         Objects.requireNonNull(ticket, "ticket");
-        params = copyOf(params);
+        params = SortedMaps.copyOf(params);
         used = List.copyOf(used);
         SortedMap<String, SortedMap<String, String>> results = new TreeMap<>();
-        upstream.forEach((job, result) -> results.put(job, copyOf(result)));
-        upstream = copyOf(results);
-    }
-
-    static <T> SortedMap<String, T> copyOf(SortedMap<String, T> map) {
-        return map.isEmpty() ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(new TreeMap<>(map));
+        upstream.forEach((job, result) -> results.put(job, SortedMaps.copyOf(result)));
+        upstream = SortedMaps.copyOf(results);
     }
 
     /** Whether nothing was given to it. The leader adds the unit and the context. */

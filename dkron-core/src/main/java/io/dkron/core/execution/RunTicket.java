@@ -18,7 +18,7 @@ public record RunTicket(SortedMap<String, Integer> pools, Optional<Instant> queu
     public static final RunTicket NONE = new RunTicket(new TreeMap<>(), Optional.empty());
 
     public RunTicket {
-        // Not by RunInput.copyOf: initialising that class needs NONE, which may be under construction here.
+        // Not by SortedMaps.copyOf: initialising that class needs NONE, which may be under construction here.
         pools = pools.isEmpty()
                 ? Collections.emptySortedMap()
                 : Collections.unmodifiableSortedMap(new TreeMap<>(pools));

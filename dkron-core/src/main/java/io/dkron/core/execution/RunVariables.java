@@ -79,11 +79,11 @@ public record RunVariables(
     }
 
     public RunVariables {
-        run = RunInput.copyOf(run);
-        params = RunInput.copyOf(params);
+        run = SortedMaps.copyOf(run);
+        params = SortedMaps.copyOf(params);
         SortedMap<String, SortedMap<String, String>> results = new TreeMap<>();
-        upstream.forEach((job, result) -> results.put(job, RunInput.copyOf(result)));
-        upstream = RunInput.copyOf(results);
+        upstream.forEach((job, result) -> results.put(job, SortedMaps.copyOf(result)));
+        upstream = SortedMaps.copyOf(results);
     }
 
     /**
