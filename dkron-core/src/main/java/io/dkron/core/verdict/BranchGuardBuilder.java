@@ -1,5 +1,6 @@
 package io.dkron.core.verdict;
 
+import io.dkron.core.backfill.BackfillDraft;
 import io.dkron.core.chain.BranchRule;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.BranchGuard;
@@ -8,6 +9,7 @@ import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,6 +27,8 @@ import java.util.stream.Stream;
 public final class BranchGuardBuilder {
     private final VerdictReader verdicts;
     private final PipelineEditRule edits;
+    private final Map<Verdict, Boolean> cutOff = new HashMap<>();
+    private final Map<Verdict, Boolean> replaced = new HashMap<>();
     private final Map<Verdict, List<String>> tested = new HashMap<>();
 
     public BranchGuardBuilder(VerdictReader verdicts) {
@@ -34,17 +38,35 @@ public final class BranchGuardBuilder {
 
     /** The input of a run by hand, with the recorded work that its time names, and the guard for what that has left undone. */
     public RunInput forRun(Job job, RunInput input) {
-        return input.at()
-                .flatMap(at -> verdicts.repeatedBy(job, at, input.params()))
-                .map(unit -> input.withUnit(unit)
-                        .withContext(input.context().withGuard(input.alone() ? BranchGuard.NONE : below(job, unit))))
-                .orElse(input);
+        Optional<WorkUnit> unit = input.at().flatMap(at -> verdicts.repeatedBy(job, at, input.params()));
+        BranchGuard guard = unit.filter(any -> !input.alone() && hasConditionsBelow(job))
+                .map(work -> below(job, work))
+                .orElse(BranchGuard.NONE);
+        return unit.map(input::withUnit)
+                .orElse(input)
+                .withContext(input.context().withGuard(guard));
+    }
+
+    /** The draft of a backfill with followers, with the guards of its recorded instants. */
+    public BackfillDraft forBackfill(Job job, BackfillDraft draft) {
+        if (!draft.problems().isEmpty() || !hasConditionsBelow(job)) {
+            return draft;
+        }
+        Map<Instant, BranchGuard> guards = new HashMap<>();
+        for (Instant at : draft.plan().orThrow().instants()) {
+            verdicts.repeatedBy(job, at, draft.params().orThrow())
+                    .map(unit -> below(job, unit))
+                    .filter(guard -> !guard.equals(BranchGuard.NONE))
+                    .ifPresent(guard -> guards.put(at, guard));
+        }
+        return draft.guardedBy(guards);
+    }
+
+    private boolean hasConditionsBelow(Job job) {
+        return hasConditions(verdicts.source().withDescendants(job.name()));
     }
 
     private BranchGuard below(Job job, WorkUnit unit) {
-        if (!hasConditions(verdicts.source().withDescendants(job.name()))) {
-            return BranchGuard.NONE;
-        }
         return of(
                 verdicts.withAllBelow(job, unit),
                 verdicts.of(job, unit)
@@ -77,7 +99,7 @@ public final class BranchGuardBuilder {
     private BranchGuard of(Stream<Verdict> work, BranchGuard earlier) {
         Map<JobName, Set<String>> needed = new LinkedHashMap<>();
         work.filter(verdict -> !verdict.state().isDone())
-                .sorted(Comparator.comparing(verdict -> edits.cutOff(verdict).isEmpty()))
+                .sorted(Comparator.comparing(verdict -> !isCutOff(verdict)))
                 .forEach(verdict -> valuesFor(verdict, earlier)
                         .filter(values -> !values.isEmpty())
                         .ifPresent(values -> needed.put(verdict.job(), values)));
@@ -88,11 +110,11 @@ public final class BranchGuardBuilder {
     private Optional<Set<String>> valuesFor(Verdict work, BranchGuard earlier) {
         Set<Verdict> path =
                 Lineage.reachable(List.of(work), each -> parentsOf(each).met().toList());
-        if (path.stream().anyMatch(edits::isReplaced)) {
+        if (path.stream().anyMatch(step -> replaced.computeIfAbsent(step, edits::isReplaced))) {
             return Optional.empty();
         }
         ParentVerdicts.Fulfilment fulfilment = parentsOf(work).fulfilment();
-        boolean isNeeded = edits.cutOff(work).isPresent()
+        boolean isNeeded = isCutOff(work)
                 || (fulfilment == ParentVerdicts.Fulfilment.MET && path.stream().allMatch(this::wasTaken));
         if (isNeeded) {
             return Optional.of(Lineage.reachable(List.of(work), verdicts::above).stream()
@@ -107,7 +129,11 @@ public final class BranchGuardBuilder {
 
     /** Whether its present input takes this branch, or did so before an edit. */
     private boolean wasTaken(Verdict step) {
-        return edits.meetsSomeCondition(step) || edits.cutOff(step).isPresent();
+        return edits.meetsSomeCondition(step) || isCutOff(step);
+    }
+
+    private boolean isCutOff(Verdict step) {
+        return cutOff.computeIfAbsent(step, any -> edits.cutOff(step).isPresent());
     }
 
     private List<String> testedBy(Verdict step) {

@@ -25,13 +25,16 @@ class BranchGuardTest extends BranchFixture {
         RESUME,
         RESUME_WITH_FAILOVER,
         NEW_RUN,
-        NEW_RUN_WITH_FAILOVER
+        NEW_RUN_WITH_FAILOVER,
+        BACKFILL
     }
 
     private void start(Rerun how) {
         if (how == Rerun.RESUME || how == Rerun.RESUME_WITH_FAILOVER) {
             assertThat(resumeRefusal(chains.newest(), "extract")).isEmpty();
             assertThat(pipeline.resume(chains.newest(), "extract")).isInstanceOf(Outcome.Done.class);
+        } else if (how == Rerun.BACKFILL) {
+            pipeline.backfill("extract", 2, 2, "'chain':true");
         } else {
             pipeline.request("extract", RunInput.NONE.withAt(march(2, 2)));
         }
@@ -188,6 +191,28 @@ class BranchGuardTest extends BranchFixture {
         chains.succeed("extract", Map.of("mode", "new", "size", "big"));
 
         assertThat(verdict("left")).isEqualTo("not_needed when");
+    }
+
+    @Test
+    void p52ABackfillGuardsEachUndoneDayAcrossAFailover() {
+        failAt("left");
+        for (int day = 3; day <= 4; day++) {
+            passUntil(day, 2);
+            chains.succeed("extract", Map.of("mode", "all"));
+            chains.report(chains.take("left"), day == 3 ? 0 : 1, Map.of());
+            pipeline.work();
+        }
+        edit("left", when("everything"));
+
+        pipeline.backfill("extract", 2, 4, "'chain':true");
+        runs.restart();
+        for (int day = 2; day <= 4; day++) {
+            chains.succeed("extract", Map.of("mode", "all"));
+        }
+
+        assertThat(List.of(2, 3, 4))
+                .map(day -> pipeline.verdict("left", day).reason())
+                .containsExactly("no-branch", "when", "no-branch");
     }
 
     @Test

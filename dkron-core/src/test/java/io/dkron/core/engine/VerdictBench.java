@@ -197,9 +197,12 @@ final class VerdictBench {
         Timetable timetable = new ScheduleTimetables(ZoneId.of("UTC"))
                 .of(job.definition(), job.state().anchor());
         BackfillDraft all = BackfillPlanner.draft(job, timetable, wanted, bench.now);
-        BackfillDraft draft = wanted.only() == BackfillRequest.Only.ALL && continues.isEmpty() && repairs.isEmpty()
+        BackfillDraft selected = wanted.only() == BackfillRequest.Only.ALL && continues.isEmpty() && repairs.isEmpty()
                 ? all
                 : reader.verdicts().withoutCovered(job, wanted, all, continues, repairs);
+        BackfillDraft draft = wanted.chain()
+                ? new BranchGuardBuilder(reader.verdicts().reader()).forBackfill(job, selected)
+                : selected;
         Outcome outcome = days.runs.queue.ask(request -> new Event.StartBackfill(
                 bench.now, request, job.name(), wanted, false, Optional.of(draft), continues, repairs));
         assertThat(outcome).isInstanceOf(Outcome.BackfillStored.class);

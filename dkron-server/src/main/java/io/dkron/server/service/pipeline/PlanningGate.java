@@ -17,6 +17,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.Timetable;
 import io.dkron.core.kind.RecordCache;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.verdict.BranchGuardBuilder;
 import io.dkron.core.verdict.VerdictProvider;
 import io.dkron.server.service.route.LeaderRoute;
 import java.lang.System.Logger.Level;
@@ -115,10 +116,13 @@ public final class PlanningGate {
     private CompletionStage<Outcome> plan(LeaderRoute engine, Event.StartBackfill start, Job job) {
 
         BackfillDraft all = BackfillPlanner.draft(job, timetable(job), start.wanted(), clock.instant());
-        BackfillDraft draft = start.wanted().only() == BackfillRequest.Only.ALL
+        BackfillDraft selected = start.wanted().only() == BackfillRequest.Only.ALL
                         && start.origin() == Backfill.Origin.REQUEST
                 ? all
                 : source.verdicts().get().withoutCovered(job, start.wanted(), all, start.continues(), start.repairs());
+        BackfillDraft draft = start.wanted().chain()
+                ? new BranchGuardBuilder(source.verdicts().get().reader()).forBackfill(job, selected)
+                : selected;
         if (start.dryRun()) {
             List<Problem> problems = BackfillHistory.of(
                             job, source.records().all(StoredKinds.BACKFILLS).values(), source.plans())
