@@ -16,6 +16,7 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Receipt;
 import io.dkron.core.engine.Request;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
@@ -212,13 +213,13 @@ class FollowerTest {
         service.losing = true;
         service.always = true;
         Request asked = request();
-        RunAnswer answer = join(follower.executions.run(asked, new JobName("a"), false, Duration.ZERO));
+        RunAnswer answer = join(follower.executions.run(asked, new JobName("a"), false, RunInput.NONE, Duration.ZERO));
         assertThat(answer.outcome())
                 .isInstanceOfSatisfying(
                         Outcome.Unavailable.class,
                         unavailable -> assertThat(unavailable.requestId()).isEqualTo(asked.id()));
         service.losing = false;
-        assertThat(join(follower.executions.run(asked, new JobName("a"), false, Duration.ZERO))
+        assertThat(join(follower.executions.run(asked, new JobName("a"), false, RunInput.NONE, Duration.ZERO))
                         .outcome())
                 .isInstanceOf(Outcome.Repeated.class);
         assertThat(agent.accepted).hasSize(1);
@@ -372,11 +373,11 @@ class FollowerTest {
         save(job("a").build());
         Request asked = Request.system("key", true);
         agent.hold();
-        assertThat(join(follower.executions.run(asked, new JobName("a"), false, Duration.ZERO))
+        assertThat(join(follower.executions.run(asked, new JobName("a"), false, RunInput.NONE, Duration.ZERO))
                         .ended())
                 .isFalse();
         CompletableFuture<RunAnswer> again = follower.executions
-                .run(asked, new JobName("a"), false, Duration.ofSeconds(20))
+                .run(asked, new JobName("a"), false, RunInput.NONE, Duration.ofSeconds(20))
                 .toCompletableFuture();
         agent.release();
         assertThat(join(again).ended()).isTrue();
@@ -447,7 +448,7 @@ class FollowerTest {
     }
 
     private RunAnswer run(String job, Duration wait) {
-        return join(follower.executions.run(request(), new JobName(job), false, wait));
+        return join(follower.executions.run(request(), new JobName(job), false, RunInput.NONE, wait));
     }
 
     private Request request() {

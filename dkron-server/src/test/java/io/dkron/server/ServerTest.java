@@ -436,7 +436,7 @@ class ServerTest {
     }
 
     private RunAnswer run(String job, Duration wait) {
-        return join(server.executions().run(request(), new JobName(job), false, wait));
+        return join(server.executions().run(request(), new JobName(job), false, RunInput.NONE, wait));
     }
 
     private List<Execution> executions(String job) {

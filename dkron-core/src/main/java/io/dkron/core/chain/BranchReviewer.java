@@ -73,9 +73,13 @@ public record BranchReviewer(
             }
             cause.filter(BranchReviewer::isUntaken).ifPresent(step -> differing.addAll(differingValues(step)));
         }
-        return differing.stream().allMatch(value -> needed.contains(value.digest()))
-                ? differing.stream().findFirst().map(value -> value.asReason(StepReason.NO_BRANCH))
-                : Optional.empty();
+        // Whoever may read this step may not be allowed to see the parameters of a job above it.
+        return differing.stream()
+                .findFirst()
+                .filter(any -> differing.stream().allMatch(value -> needed.contains(value.digest())))
+                .map(value -> value.source().isEmpty() && !isUntaken(leftOut)
+                        ? StepReason.of(StepReason.NO_BRANCH)
+                        : value.asReason(StepReason.NO_BRANCH));
     }
 
     private List<BranchRule.TestedValue> differingValues(ChainStep step) {

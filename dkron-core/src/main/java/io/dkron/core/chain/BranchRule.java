@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  */
 public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
     private static final int MAX_SHOWN = 100;
+    private static final int KEY_BYTES = 4;
 
     /**
      * A value that {@code when} tests.
@@ -29,10 +30,19 @@ public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
      * @param source the parent whose result has it; empty for a parameter
      */
     public record TestedValue(List<JobName> source, String key, String value, boolean allowed) {
-        /** The same whichever job tests the value. */
+        /** The same whichever job tests the value. It begins with {@link #keyDigest}. */
         public String digest() {
+            return keyDigest() + Digests.hex(Json.write(value), 6);
+        }
+
+        public String keyDigest() {
             return Digests.hex(
-                    Json.write(List.of(source.stream().map(JobName::value).toList(), key, value)), 8);
+                    Json.write(List.of(source.stream().map(JobName::value).toList(), key)), KEY_BYTES);
+        }
+
+        /** The {@link #keyDigest} that belongs to a {@link #digest}. */
+        public static String keyOf(String digest) {
+            return digest.substring(0, 2 * KEY_BYTES);
         }
 
         StepReason asReason(String code) {
@@ -106,6 +116,18 @@ public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
                 .filter(need -> ends.containsKey(need.job()))
                 .flatMap(need -> tested(need.when(), ends.get(need.job()).result(), List.of(need.job())));
         return Stream.concat(results, testedParameters(inherited(chainParams))).toList();
+    }
+
+    /** All values that the job's conditions list. */
+    public static Stream<TestedValue> listedValues(JobDefinition job) {
+        Stream<TestedValue> results = job.needs().stream().flatMap(need -> listed(need.when(), List.of(need.job())));
+        return job.isSet(JobFields.WHEN) ? Stream.concat(results, listed(job.get(JobFields.WHEN), List.of())) : results;
+    }
+
+    private static Stream<TestedValue> listed(ValueCondition when, List<JobName> source) {
+        return when.allowed().entrySet().stream()
+                .flatMap(key ->
+                        key.getValue().stream().map(value -> new TestedValue(source, key.getKey(), value, true)));
     }
 
     /** Whether the values that it inherits from these break its own rules, so that its run fails whatever {@code when} says. */

@@ -95,7 +95,10 @@ public final class ChainRunExplainer {
                     .map(reason -> reviewer.takenInsteadOf(step, reason, kept.values()))
                     .orElse(List.of());
             if (why.isPresent() && (!taken.isEmpty() || plan.restart().contains(step))) {
-                found.add(new Unstarted(step, why.get(), taken));
+                boolean isLeftOut = taken.isEmpty() && why.get().code().equals(StepReason.WHEN);
+                Optional<StepReason> lost =
+                        isLeftOut ? reviewer.lostBranch(step.notNeeded(why.get(), 0)) : Optional.empty();
+                found.add(new Unstarted(step, lost.orElse(why.get()), taken));
             }
         }
         return found;

@@ -2,6 +2,7 @@ package io.dkron.core.verdict;
 
 import io.dkron.core.backfill.BackfillDraft;
 import io.dkron.core.chain.BranchRule;
+import io.dkron.core.chain.BranchRule.TestedValue;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.BranchGuard;
 import io.dkron.core.execution.RunInput;
@@ -39,9 +40,8 @@ public final class BranchGuardBuilder {
     /** The input of a run by hand, with the recorded work that its time names, and the guard for what that has left undone. */
     public RunInput forRun(Job job, RunInput input) {
         Optional<WorkUnit> unit = input.at().flatMap(at -> verdicts.repeatedBy(job, at, input.params()));
-        BranchGuard guard = unit.filter(any -> !input.alone() && hasConditionsBelow(job))
-                .map(work -> below(job, work))
-                .orElse(BranchGuard.NONE);
+        BranchGuard guard =
+                input.alone() || !hasConditionsBelow(job) ? BranchGuard.NONE : below(job, input.at(), input.params());
         return unit.map(input::withUnit)
                 .orElse(input)
                 .withContext(input.context().withGuard(guard));
@@ -54,16 +54,20 @@ public final class BranchGuardBuilder {
         }
         Map<Instant, BranchGuard> guards = new HashMap<>();
         for (Instant at : draft.plan().orThrow().instants()) {
-            verdicts.repeatedBy(job, at, draft.params().orThrow())
-                    .map(unit -> below(job, unit))
-                    .filter(guard -> !guard.equals(BranchGuard.NONE))
-                    .ifPresent(guard -> guards.put(at, guard));
+            BranchGuard guard = below(job, Optional.of(at), draft.params().orThrow());
+            if (!guard.equals(BranchGuard.NONE)) {
+                guards.put(at, guard);
+            }
         }
         return draft.guardedBy(guards);
     }
 
     private boolean hasConditionsBelow(Job job) {
         return hasConditions(verdicts.source().withDescendants(job.name()));
+    }
+
+    private BranchGuard below(Job job, Optional<Instant> at, Map<String, String> params) {
+        return verdicts.redoneBy(job, at, params).map(unit -> below(job, unit)).orElse(BranchGuard.NONE);
     }
 
     private BranchGuard below(Job job, WorkUnit unit) {
@@ -108,23 +112,43 @@ public final class BranchGuardBuilder {
 
     /** Empty unless the work is known to be needed. */
     private Optional<Set<String>> valuesFor(Verdict work, BranchGuard earlier) {
-        Set<Verdict> path =
-                Lineage.reachable(List.of(work), each -> parentsOf(each).met().toList());
-        if (path.stream().anyMatch(step -> replaced.computeIfAbsent(step, edits::isReplaced))) {
-            return Optional.empty();
-        }
+        Set<Verdict> path = Lineage.reachable(List.of(work), this::takenAbove);
+        Optional<Set<String>> before = earlier.valuesOf(work.job());
         ParentVerdicts.Fulfilment fulfilment = parentsOf(work).fulfilment();
-        boolean isNeeded = isCutOff(work)
-                || (fulfilment == ParentVerdicts.Fulfilment.MET && path.stream().allMatch(this::wasTaken));
-        if (isNeeded) {
-            return Optional.of(Lineage.reachable(List.of(work), verdicts::above).stream()
-                    .flatMap(each -> testedBy(each).stream())
-                    .collect(Collectors.toSet()));
-        }
-        // If a rerun has failed above it, the result that it was needed for is no longer the newest.
-        return fulfilment == ParentVerdicts.Fulfilment.MET || fulfilment == ParentVerdicts.Fulfilment.NOT_NEEDED
-                ? Optional.empty()
-                : earlier.valuesOf(work.job());
+        boolean wasDue = fulfilment == ParentVerdicts.Fulfilment.MET
+                || (fulfilment != ParentVerdicts.Fulfilment.NOT_NEEDED
+                        && (before.isPresent() || !work.runs().isEmpty()));
+        boolean isNeeded = (isCutOff(work) || (wasDue && path.stream().allMatch(this::wasTaken)))
+                && path.stream().noneMatch(step -> replaced.computeIfAbsent(step, edits::isReplaced));
+        return isNeeded ? Optional.of(values(work, path, before.orElse(Set.of()))) : Optional.empty();
+    }
+
+    /** The parents that lead to it, or did so until a rerun failed above them. */
+    private List<Verdict> takenAbove(Verdict step) {
+        ParentVerdicts parents = parentsOf(step);
+        Stream<Verdict> undone = parents.all()
+                .filter(parent -> !parent.state().isDone() && !parent.runs().isEmpty());
+        return Stream.concat(parents.met(), undone).toList();
+    }
+
+    /**
+     * A value is unknown if its result has expired, or if the last rerun failed or left out the job that gives it. It was then one that
+     * an edit has taken from a condition, or the one in the last guard.
+     */
+    private Set<String> values(Verdict work, Set<Verdict> path, Set<String> before) {
+        Set<Verdict> above = Lineage.reachable(List.of(work), verdicts::above);
+        Set<String> known =
+                above.stream().flatMap(step -> testedBy(step).stream()).collect(Collectors.toSet());
+        Set<String> keys = known.stream().map(TestedValue::keyOf).collect(Collectors.toSet());
+        boolean isSameInput =
+                before.stream().allMatch(value -> known.contains(value) || !keys.contains(TestedValue.keyOf(value)));
+        Stream<String> retired = above.stream()
+                .filter(step -> path.contains(step) || !step.runs().isEmpty())
+                .flatMap(edits::retiredValues)
+                .map(TestedValue::digest);
+        Stream<String> unknown = Stream.concat(retired, isSameInput ? before.stream() : Stream.empty())
+                .filter(value -> !keys.contains(TestedValue.keyOf(value)));
+        return Stream.concat(known.stream(), unknown).collect(Collectors.toSet());
     }
 
     /** Whether its present input takes this branch, or did so before an edit. */
@@ -143,7 +167,7 @@ public final class BranchGuardBuilder {
                                 verdicts.jobOf(step).definition(),
                                 parentsOf(step).ends())
                         .testedValues(edits.storedParams(step)).stream()
-                                .map(BranchRule.TestedValue::digest)
+                                .map(TestedValue::digest)
                                 .toList());
     }
 

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -61,7 +62,9 @@ final class PipelineEditRule {
     private Optional<CutOff> byParents(Job job, Verdict verdict) {
         ParentVerdicts parents = verdicts.parentsOf(job, verdict.unit());
         List<Verdict> untaken = parents.deadEnds();
-        if (!untaken.isEmpty()) {
+        if (!untaken.isEmpty() && parents.all().anyMatch(this::isUnreached)) {
+            return Optional.empty(); // a failure above explains why it is undone
+        } else if (!untaken.isEmpty()) {
             Set<Verdict> above =
                     Lineage.reachable(untaken, each -> each.isUntaken() ? verdicts.above(each) : List.of());
             if (!verdict.isAdded() && areLeftOutByParameters(above)) {
@@ -77,6 +80,37 @@ final class PipelineEditRule {
         return whyLeftOut(job.definition(), verdict)
                 .flatMap(why -> why.parents().stream().findFirst())
                 .flatMap(fork -> byCondition(verdict, parents, fork));
+    }
+
+    /** Whether its last chain run did not get to it, although its verdict may show an earlier run. */
+    private boolean isUnreached(Verdict verdict) {
+        return verdicts.decisionOf(verdict)
+                .filter(decision -> decision.state() == StepState.NOT_REACHED
+                        && !decision.end().isNotNeeded())
+                .filter(decision -> verdict.runs().stream().allMatch(run -> run.version() <= decision.version()))
+                .isPresent();
+    }
+
+    /** Whether this work follows a branch that was left out, and that today's conditions would take. */
+    boolean followsReopenedBranch(Verdict work) {
+        List<Verdict> topmost = Lineage.reachable(
+                        List.of(work),
+                        each -> verdicts.parentsOf(verdicts.jobOf(each), each.unit())
+                                .deadEnds())
+                .stream()
+                .filter(each -> each.isUntaken()
+                        && verdicts.parentsOf(verdicts.jobOf(each), each.unit())
+                                .deadEnds()
+                                .isEmpty())
+                .toList();
+        return topmost.stream().anyMatch(this::isOpen);
+    }
+
+    /** The values that the job's {@code when} has listed since this work began, and no longer does. */
+    Stream<BranchRule.TestedValue> retiredValues(Verdict verdict) {
+        Set<BranchRule.TestedValue> today =
+                BranchRule.listedValues(verdicts.jobOf(verdict).definition()).collect(Collectors.toSet());
+        return earlierConditions(verdict).flatMap(BranchRule::listedValues).filter(value -> !today.contains(value));
     }
 
     /** Whether no new result would take one of these branches. */

@@ -37,14 +37,18 @@ public final class RerunAdvisor {
     }
 
     String describe(PipelineEditRule.CutOff cut) {
-        String fault = "takes no branch since the pipeline was edited";
+        boolean isFixed = edits.followsReopenedBranch(cut.work());
+        String fault = isFixed
+                ? "left out a branch before the pipeline was edited"
+                : "takes no branch since the pipeline was edited; fix ";
         return edits.restartPoint(cut)
-                .map(point -> whereToBegin(point, fault + "; fix that job or the conditions first"))
-                .orElseGet(() -> "the stored input " + fault + "; "
-                        + (cut.work().unit().hasDefaults()
-                                ? ""
-                                : "a new run counts as other work, so dismiss this afterwards; ")
-                        + howToRerun(cut.work()));
+                .map(point -> whereToBegin(point, fault + (isFixed ? "" : "that job or the conditions first")))
+                .orElseGet(
+                        () -> "the stored input " + fault + (isFixed ? "" : "the input or the conditions first") + "; "
+                                + (cut.work().unit().hasDefaults()
+                                        ? ""
+                                        : "a new run counts as other work, so dismiss this afterwards; ")
+                                + howToRerun(cut.work()));
     }
 
     String whereToBegin(Verdict parent, String fault) {

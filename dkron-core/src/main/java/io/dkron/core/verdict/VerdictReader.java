@@ -165,6 +165,14 @@ public final class VerdictReader {
         return index.of(job).repeatedBy(at, all, named);
     }
 
+    /** The recorded work that a run by hand would count for. @param at empty if the caller names no time */
+    Optional<WorkUnit> redoneBy(Job job, Optional<Instant> at, Map<String, String> values) {
+        SortedMap<String, String> all = ParameterValues.withDefaults(job.definition(), new TreeMap<>(values));
+        UnitNamer.Cause cause = new UnitNamer.Cause(at.orElse(source.now()), Trigger.MANUAL, at.isPresent(), all, "");
+        return at.flatMap(time -> repeatedBy(job, time, values))
+                .or(() -> index.of(job).find(index.namer.ofRun(job, cause)).map(JobOutcomes.UnitRecords::unit));
+    }
+
     /** The verdict of the work with the default parameters that this time stands for. */
     public Verdict of(Job job, Instant time) {
         return of(job, units.at(job, time, ""));

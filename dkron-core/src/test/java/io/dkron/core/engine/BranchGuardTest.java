@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
+import io.dkron.core.chain.StepReason;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
@@ -84,6 +85,7 @@ class BranchGuardTest extends BranchFixture {
 
         assertThat(rerun(how, "everything")).containsExactly("left 03-02", "join 03-02");
         assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+        assertThat(bench.job("left").state().missed()).hasSize(2).allMatch(MissedFirings::madeUp);
     }
 
     @ParameterizedTest
@@ -215,6 +217,115 @@ class BranchGuardTest extends BranchFixture {
                 .containsExactly("no-branch", "when", "no-branch");
     }
 
+    private void failBelowLeft(String... conditions) {
+        branches();
+        runs.save("publish", conditions.length == 0 ? "'parent_job':'left'" : conditions[0]);
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.succeed("left", Map.of("size", "big"));
+        chains.succeed("join");
+        chains.fail("publish", 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void p52WorkBelowASuccessfulBranchIsGuardedAfterAFailureOfTheFork(Rerun how) {
+        failBelowLeft();
+        edit("left", when("everything"));
+
+        for (int i = 0; i < 2; i++) {
+            start(how);
+            chains.fail("extract", 1);
+            pipeline.work();
+            assertThat(rerun(how, "all")).isEmpty();
+            assertStaysUndone("left"); // the failure of its parent has made it stale
+            assertThat(verdict("publish")).isEqualTo("failed");
+        }
+    }
+
+    @Test
+    void p52AFailedBranchIsGuardedAfterItsParentHasFailedAlone() {
+        failAt("left");
+        edit("left", when("everything"));
+        pipeline.request("extract", RunInput.NONE.withAt(march(2, 2)).withAlone(true));
+        chains.fail("extract", 1);
+
+        assertThat(rerun(Rerun.NEW_RUN, "all")).isEmpty();
+
+        assertStaysUndone("left");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void p52TwoRenamedValuesAreGuardedWhileTheyAreFixedInTurn(Rerun how) {
+        String below = "'needs':[{'job':'left','when':{'size':'S'}}]";
+        failBelowLeft(below.replace("S", "big"));
+        edit("left", when("everything"));
+        edit("publish", below.replace("S", "large"));
+        rerun(how, "all");
+
+        start(how);
+        chains.succeed("extract", Map.of("mode", "everything"));
+        chains.succeed("left", Map.of("size", "big"));
+        pipeline.work();
+
+        assertStaysUndone("publish");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10, -1})
+    void p52ARunByHandThatCountsForTheDayIsGuardedWhateverItsTime(int hour) {
+        failAt("left");
+        edit("left", when("everything"));
+
+        pipeline.request("extract", hour < 0 ? RunInput.NONE : RunInput.NONE.withAt(march(2, hour)));
+        chains.succeed("extract", Map.of("mode", "all"));
+
+        assertStaysUndone("left");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RESUME", "NEW_RUN"})
+    void p52AFailedBranchIsGuardedAfterALargeResultHasExpired(Rerun how) {
+        branches();
+        chains.succeed("extract", Map.of("mode", "all", "files", "x".repeat(1_500)));
+        chains.fail("left", 1);
+        runs.queue.ask(request -> new Event.DeleteExecutions(bench.now, request, new JobName("extract")));
+        edit("left", when("everything"));
+
+        assertThat(rerun(how, "all")).isEmpty();
+
+        assertStaysUndone("left");
+    }
+
+    @Test
+    void p52AFailedBranchStaysUndoneWhileItsJobIsDisabled() {
+        failAt("left");
+        edit("left", when("everything"));
+        bench.toggle("left");
+
+        rerun(Rerun.RESUME, "all");
+        bench.toggle("left");
+
+        assertStaysUndone("left");
+        assertThat(bench.job("left").state().missed()).isEmpty();
+    }
+
+    @Test
+    void theAdviceAsksForNoFixOnceTheConditionOfTheBranchAboveIsRestored() {
+        failBelowLeft();
+        edit("left", when("everything"));
+        rerun(Rerun.RESUME, "all");
+
+        edit("left", when("all"));
+
+        assertThat(resumeRefusal(chains.newest()))
+                .get()
+                .asString()
+                .endsWith("--from extract")
+                .doesNotContain("fix");
+        assertThat(rerun(Rerun.RESUME, "all")).contains("publish 03-02");
+    }
+
     @Test
     void aDayThatWasDoneIsJudgedByTodaysConditions() {
         branches();
@@ -296,6 +407,14 @@ class BranchGuardTest extends BranchFixture {
         assertThat(rerun(Rerun.NEW_RUN, "")).isEmpty();
         assertStaysUndone(failed);
         assertThat(resumeRefusal(chains.newest())).get().asString().contains("dkron job run extract");
+        StepReason reason = chains.stored
+                .records(chains.newest())
+                .step(new JobName(failed))
+                .orElseThrow()
+                .reason();
+        assertThat(reason.note())
+                .as("only a job's own parameter is shown")
+                .isEqualTo(failed.equals("left") ? "region=\"eu\"" : "");
 
         edit("extract", daily(2), "'params':{'region':{'default':'europe'}}");
         assertThat(rerun(Rerun.NEW_RUN, "")).containsExactly("left 03-02", "join 03-02");

@@ -57,6 +57,7 @@ final class BranchSimulation {
     private final List<String> log = new ArrayList<>();
     private final Map<Integer, Set<String>> editedSince = new HashMap<>();
     private List<String> undoneBefore = List.of(); // the present request
+    private final Set<Integer> ranAlone = new HashSet<>(); // days whose steps the model does not show as stale
     private final boolean dry;
     private boolean healthy;
 
@@ -316,6 +317,7 @@ final class BranchSimulation {
         }
         Optional<String> mode = Optional.of(any(List.of("all", "new", "none")));
         log.add("day " + day + ": alone with " + mode);
+        ranAlone.add(day);
         pipeline.request(ROOT, RunInput.NONE.withAt(march(day, 2)).withAlone(true));
         bench.pass(Duration.ofSeconds(1));
         pipeline.chains.report(bench.orders.remove(0), 0, Map.of("mode", mode.get()));
@@ -342,7 +344,8 @@ final class BranchSimulation {
                 .filter(job -> restarted.contains(job)
                         || !model.cells.containsKey(job)
                         || !model.state(job).isDone()
-                        || request.equals("repair"))
+                        || request.equals("repair")
+                        || ranAlone.contains(day))
                 .toList();
         model.restart(restarted, timed, bench.now);
         takeOrders(day);

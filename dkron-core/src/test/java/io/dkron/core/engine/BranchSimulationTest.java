@@ -22,6 +22,7 @@ class BranchSimulationTest {
             186L, // a stale branch with an edited condition
             252L, // an edited condition below a stale job
             292L, // an optional parent that was left out after it had run
+            1020L, // a join of an untaken branch and of a step that the last run did not reach
             980_069L); // two stale siblings, of which only one still has its chain run
 
     @Test

@@ -24,6 +24,7 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.ExecutionJson;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.history.Revision;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
@@ -305,7 +306,7 @@ class ReleasedDataInProcessIT {
 
     private static void assertPrints(Server server, String job, String output) {
         int before = executions(server, job).size();
-        assertThat(server.executions().run(request(), new JobName(job), false, TIMEOUT))
+        assertThat(server.executions().run(request(), new JobName(job), false, RunInput.NONE, TIMEOUT))
                 .succeedsWithin(TIMEOUT.multipliedBy(2));
         await(job + " to print " + output)
                 .atMost(TIMEOUT)

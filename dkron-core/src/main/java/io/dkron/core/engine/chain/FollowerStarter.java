@@ -75,24 +75,17 @@ record FollowerStarter(
     /** Returns false if the step has failed, since leaving it out would drop undone work (protocol P52). */
     private boolean leaveOutOrFail(OpenChainRun chain, JobEntry entry, ChainStep step, PendingRun run, Instant now) {
         Optional<StepReason> lost = reopener().reviewer(chain).lostBranch(step);
-        if (lost.isPresent() && fail(chain, entry, step, lost.get(), run, now)) {
-            return false;
-        }
-        leaveOut(chain, entry, step, now);
-        return true;
+        lost.ifPresentOrElse(why -> fail(chain, entry, step, why, run, now), () -> leaveOut(chain, entry, step, now));
+        return lost.isEmpty();
     }
 
-    /** Fails the step without a start. Returns false for a job that is switched off, since that never fails. */
-    private boolean fail(
-            OpenChainRun chain, JobEntry entry, ChainStep step, StepReason why, PendingRun run, Instant now) {
+    /** Fails the step without a start, and reports that unless its job is switched off. */
+    private void fail(OpenChainRun chain, JobEntry entry, ChainStep step, StepReason why, PendingRun run, Instant now) {
         PendingRun dropped = run.withInput(inputs.inputOf(chain, entry));
-        if (admission.decide(entry, dropped, now) instanceof AdmissionDecision.Drop drop
-                && drop.reason() == DropReason.INACTIVE) {
-            return false;
-        }
         chains.record(chain, step.become(StepState.FAILED, why));
-        admission.drop(entry, dropped, DropReason.named(why.code()), now); // so that it is notified
-        return true;
+        if (!isInactive(entry, dropped, now)) {
+            admission.drop(entry, dropped, DropReason.named(why.code()), now);
+        }
     }
 
     private BranchReopener reopener() {
@@ -182,7 +175,8 @@ record FollowerStarter(
                     .findFirst()
                     .orElse(0);
             return settleFork(chain, entry, step.notNeeded(refusal.get(), group), isRestart, run, now);
-        } else if (refusal.isPresent() && fail(chain, entry, step, refusal.get(), run, now)) {
+        } else if (refusal.isPresent() && !isInactive(entry, run.withInput(plain), now)) {
+            fail(chain, entry, step, refusal.get(), run, now);
             return false;
         }
         WorkUnit unit = chains.unitOf(chain, entry);
@@ -235,6 +229,12 @@ record FollowerStarter(
         Map<JobName, ParentEnd> ends = new TreeMap<>(ParentLocator.ended(chain, step.needs()));
         ends.putAll(step.joined());
         return ends;
+    }
+
+    /** A job that is switched off is skipped, and fails only if its undone work would otherwise be dropped. */
+    private boolean isInactive(JobEntry entry, PendingRun run, Instant now) {
+        return admission.decide(entry, run, now) instanceof AdmissionDecision.Drop drop
+                && drop.reason() == DropReason.INACTIVE;
     }
 
     /** The job that began the chain run was started by hand if it has parents, so it has no conditions. */

@@ -5,6 +5,7 @@ import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
@@ -49,6 +50,9 @@ public class BulkActions {
     private ExecutionService executions;
 
     @Inject
+    private ManualRuns runs;
+
+    @Inject
     private Settings settings;
 
     /** An action on a job. */
@@ -81,7 +85,7 @@ public class BulkActions {
         return Map.of(
                 "run",
                         (job, request) -> executions
-                                .run(request, job, call.v1(), Duration.ZERO)
+                                .run(request, job, call.v1(), runs.withRecordedUnit(job, RunInput.NONE), Duration.ZERO)
                                 .thenApply(RunAnswer::outcome),
                 "enable", (job, request) -> jobs.toggle(request, job, Condition.NONE, Optional.of(false)),
                 "disable", (job, request) -> jobs.toggle(request, job, Condition.NONE, Optional.of(true)),

@@ -70,10 +70,10 @@ public class ManualRuns {
                         .thenApply(response -> withWarnings(response, sent.warnings())));
     }
 
-    /** A time that names recorded work means that work, with its date, whatever has been edited since. */
-    private RunInput withRecordedUnit(JobName name, RunInput input) {
+    /** A time that names recorded work means that work, with its date, whatever has been edited since. Its undone steps are guarded. */
+    RunInput withRecordedUnit(JobName name, RunInput input) {
         return jobs.find(name)
-                .filter(any -> input.at().isPresent())
+                .filter(found -> input.at().isPresent() || !found.dependents().isEmpty())
                 .map(found -> new BranchGuardBuilder(situations.verdicts().reader()).forRun(found.job(), input))
                 .orElse(input);
     }

@@ -7,6 +7,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.GroupResult;
 import io.dkron.core.execution.RunDetails;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
@@ -271,8 +272,9 @@ public final class ExecutionService {
      * @param evenDisabled whether to run a disabled job too, as API v1 does
      * @param atMost how long to wait; zero for not at all
      */
-    public CompletionStage<RunAnswer> run(Request request, JobName job, boolean evenDisabled, Duration atMost) {
-        return leader.ask(request, now -> new Event.Run(now, request, job, evenDisabled))
+    public CompletionStage<RunAnswer> run(
+            Request request, JobName job, boolean evenDisabled, RunInput input, Duration atMost) {
+        return leader.ask(request, now -> new Event.Run(now, request, job, evenDisabled, input))
                 .thenCompose(outcome -> follow(outcome, atMost));
     }
 
