@@ -97,7 +97,7 @@ class Access extends Page {
         const fields = [...grants.fields, [say('account.new'), password, say('access.password.keep')]];
         const own = user.name === account.name;
         formDialog(say('access.edit.title', user.name), own ? [el('p', { class: 'doubt' }, say('access.edit.own')), ...fields] : fields, say('access.edit.go'), async () => {
-            await save(user.name, userApi(user.name), 'PUT', { ...grants.read(), ...(password.value ? { password: password.value } : {}) });
+            await save(user.name, userApi(user.name), 'PUT', { ...grants.changes(), ...(password.value ? { password: password.value } : {}) });
             note('done', about('access.edit.done', user.name));
         }).addEventListener('close', async () => {
             if (own) {

@@ -32,10 +32,12 @@ export class GrantEditor {
     #add = el('button', { type: 'button', class: 'button small', on: { click: () => this.#addRow('read').querySelector('select').focus() } }, icon('add'), say('access.grant.add'));
     #nodes = el('input', { type: 'text', name: 'nodes', autocomplete: 'off', spellcheck: 'false', placeholder: say('access.nodes.all') });
     #storedNodes;
+    #storedGrants;
 
     /** @param {{grants: string[], nodes?: Record<string, string>}} account */
     constructor({ grants, nodes = {} }) {
         this.#storedNodes = nodes;
+        this.#storedGrants = grants;
         this.#nodes.value = tagsText(nodes);
         grants.forEach((grant) => this.#addRow(grant));
         /** @type {Node[]} */
@@ -57,6 +59,16 @@ export class GrantEditor {
         // Stored tags may contain what the text form cannot express.
         const untouched = this.#nodes.value === tagsText(this.#storedNodes);
         return { grants, nodes: untouched ? this.#storedNodes : parseTags(this.#nodes.value) };
+    }
+
+    /**
+     * Only the fields that were edited, so that saving undoes no change that somebody else has made to the others.
+     * @returns {{grants?: string[], nodes?: Record<string, string>}}
+     */
+    changes() {
+        const { grants, nodes } = this.read();
+        const sameGrants = JSON.stringify(grants) === JSON.stringify(this.#storedGrants);
+        return { ...(sameGrants ? {} : { grants }), ...(nodes === this.#storedNodes ? {} : { nodes }) };
     }
 
     /** @param {string} grant such as `edit:billing-*` */

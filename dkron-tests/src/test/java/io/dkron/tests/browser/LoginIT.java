@@ -50,6 +50,14 @@ class LoginIT {
         assertThat(visitor.at(".accounts tr:has([aria-label='Edit ben']) .c-roles"))
                 .hasText("edit:team=a b");
 
+        visitor.at("[aria-label='Edit ben']").click();
+        LoginServer.dkron("correct horse\n", "user", "add", "ben", "--role", "read", "--nodes", "team=shop");
+        visitor.at("dialog input[name=password]").fill("a newer password");
+        visitor.at("dialog button[type=submit]").click();
+        assertThat(visitor.at("dialog")).hasCount(0);
+        assertThat(visitor.at(".accounts tr:has([aria-label='Edit ben']) .c-roles"))
+                .containsText("read on nodes team=shop");
+
         visitor.at("text=Add a user").click();
         visitor.at("dialog input[name=name]").fill("ben");
         visitor.at("dialog input[name=password]").fill("another password");
