@@ -198,6 +198,24 @@ class CatchUpAccessIT {
     }
 
     @Test
+    void removingOneOfThreeServersTakesItsVoteAway() throws Exception {
+        try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty()).start()) {
+            Node leader = cluster.leader();
+            Node other = cluster.followers().get(0);
+            Node dead = cluster.followers().get(1);
+            dead.kill();
+
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(4))
+                    .until(() ->
+                            other.api().delete("/v1/members/" + dead.name()).status() == 200);
+
+            assertThat(leader.api().get("/v1/raft").json().findValuesAsText("node"))
+                    .containsExactlyInAnyOrder(leader.name(), other.name());
+        }
+    }
+
+    @Test
     void anAccountMakesAServerLeaveOnlyWithTheLeadersConfirmation() throws Exception {
         try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty()).start()) {
             Node leader = cluster.leader();

@@ -29,6 +29,7 @@ import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.ProblemAnswers;
 import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.raft.RaftOperations;
 import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.job.HistoryService;
 import io.dkron.server.service.job.JobService;
@@ -51,6 +52,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The members of the cluster, including those that failed or left. */
@@ -174,7 +176,7 @@ public class MembersResource {
         return cordons.lift(Call.of(http), name);
     }
 
-    /** Forgets a failed member. */
+    /** Forgets a failed member, and takes its vote away first. */
     @DELETE
     @Needs(Role.ADMIN)
     @Path("{name}")
@@ -182,7 +184,33 @@ public class MembersResource {
         Call call = Call.of(http);
         Request request = Headers.request(call);
         callers.confirm(call);
-        return Failures.answered(call, cluster.forget(name).thenApply(answer -> switch (answer) {
+        return Failures.answered(call, removeVoter(name).thenCompose(any -> forget(call, request, name)));
+    }
+
+    /** The leader does that by itself only while more than three servers remain. Fails if the vote stays. */
+    private CompletionStage<Void> removeVoter(String name) {
+        boolean isGone =
+                cluster.members().stream().anyMatch(member -> member.name().equals(name) && !member.alive());
+        Optional<RaftOperations.Server> voter = cluster.raft().filter(any -> isGone).stream()
+                .flatMap(raft -> raft.status().servers().stream())
+                .filter(server -> server.voter() && server.node().equals(name))
+                .findFirst();
+        if (voter.isEmpty()) {
+            return CompletableFuture.completedStage(null);
+        } else if (!voter.get().state().equals("failed")) {
+            throw ApiProblem.of(ProblemType.MEMBER_ALIVE, "Member " + name + " still takes part in the Raft group.");
+        }
+        return cluster.raft().orElseThrow().remove(voter.get().id()).thenAccept(answer -> {
+            if (answer.change() == RaftOperations.Change.UNAVAILABLE) {
+                throw ApiProblem.of(ProblemType.NO_LEADER, answer.detail());
+            } else if (answer.change() == RaftOperations.Change.REFUSED) {
+                throw ApiProblem.of(ProblemType.RAFT_REFUSED, answer.detail());
+            }
+        });
+    }
+
+    private CompletionStage<Response> forget(Call call, Request request, String name) {
+        return cluster.forget(name).thenApply(answer -> switch (answer) {
             case DONE -> {
                 history.note(request, new Subject("member", name), "removed");
                 yield call.ok(Rendered.json(json -> json.startObject().endObject()))
@@ -194,7 +222,7 @@ public class MembersResource {
                         call,
                         ProblemType.MEMBER_ALIVE,
                         "Member " + name + " has not failed. To remove a live member, send POST /v1/leave to it.");
-        }));
+        });
     }
 
     /** Reads the tags from the body. A value may end with a count, as in {@code web:2}. */
