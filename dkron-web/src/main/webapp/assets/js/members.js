@@ -4,6 +4,7 @@ import { may } from './account.js';
 import { doing } from './actions.js';
 import { get, request } from './api.js';
 import { cluster, needsLeader } from './cluster.js';
+import { warningsIn } from './definition.js';
 import { confirmAction } from './dialog.js';
 import { bdi, el, setChildren, setNodes, setText } from './dom.js';
 import { fact } from './facts.js';
@@ -152,6 +153,7 @@ class Members extends Page {
         const answer = await doing(button, failed, name, () => request(url, { method }));
         if (answer) {
             note('done', el('p', {}, sentence(done, name)));
+            warningsIn(answer.response.headers.get('Warning')).forEach((warning) => note('failed', bdi(warning)));
         }
         this.reload();
     }

@@ -146,21 +146,24 @@ final class GroupOperations implements RaftOperations {
     }
 
     private Answer askLeader(RaftMember member, String server, GroupChange what) {
-        Optional<Peer> leader = member.leader().flatMap(group::peer);
-        if (leader.isEmpty()) {
-            return unavailable("the servers have no leader");
-        }
+        return member.leader()
+                .flatMap(group::peer)
+                .map(leader -> ask(leader, server, what))
+                .orElseGet(() -> unavailable("the servers have no leader"));
+    }
+
+    private Answer ask(Peer peer, String server, GroupChange what) {
         GroupChangeRequest request = GroupChangeRequest.newBuilder()
                 .setCluster(group.clusterId().orElse(""))
                 .setServer(server)
                 .build();
         try {
-            var stub = calls.blocking(leader.get(), TIMEOUT.plusSeconds(2));
+            var stub = calls.blocking(peer, TIMEOUT.plusSeconds(2));
             GroupChangeResponse answer =
                     what == GroupChange.REMOVE ? stub.removeServer(request) : stub.promoteServer(request);
             return new Answer(Change.valueOf(answer.getChange()), answer.getDetail());
         } catch (StatusRuntimeException | IllegalArgumentException e) {
-            return unavailable("the leader " + leader.get().member().name() + " does not answer: " + e.getMessage());
+            return unavailable("the server " + peer.member().name() + " does not answer: " + e.getMessage());
         }
     }
 
@@ -320,6 +323,16 @@ final class GroupOperations implements RaftOperations {
             return unavailable("leadership could not be transferred to another server");
         }
         Answer answer = changeOnLeader(member, own, GroupChange.REMOVE);
+        if (answer.change() == Change.UNAVAILABLE) {
+            // If only Raft's port is cut off, another server knows the leader and passes the request on.
+            answer = member.members().stream()
+                    .filter(id -> !id.equals(own))
+                    .flatMap(id -> group.peer(id).stream())
+                    .filter(peer -> peer.member().alive())
+                    .findFirst()
+                    .map(peer -> ask(peer, own, GroupChange.REMOVE))
+                    .orElse(answer);
+        }
         if (answer.change() == Change.DONE || answer.change() == Change.UNKNOWN) {
             group.gone();
             return new Answer(Change.DONE, "");

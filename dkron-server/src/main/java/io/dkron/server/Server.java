@@ -154,6 +154,7 @@ public final class Server {
     private volatile Duration pauseOfChecks = LOOK_EACH;
     private volatile int killed;
     private volatile boolean leaving;
+    private volatile boolean keepsVote;
 
     public Server(ServerParts parts) {
         this.parts = parts;
@@ -649,12 +650,10 @@ public final class Server {
 
     private void stopElection() {
         if (leaving) { // while the others still answer this server as a member
-            parts.cluster()
-                    .leave()
-                    .ifPresent(why -> LOG.log(
-                            Level.WARNING,
-                            "node left, but the cluster still counts it as a server reason=\"{0}\"",
-                            why));
+            parts.cluster().leave().ifPresent(why -> {
+                keepsVote = true;
+                LOG.log(Level.WARNING, "node left, but the cluster still counts it as a server reason=\"{0}\"", why);
+            });
         }
         leading.stopElection();
     }
@@ -682,7 +681,7 @@ public final class Server {
                                     () -> parts.exit().accept(forced > 0 ? 1 : 0),
                                     ANSWER_FIRST.toMillis(),
                                     TimeUnit.MILLISECONDS);
-                    return LeaveAnswer.LEFT;
+                    return keepsVote ? LeaveAnswer.STILL_VOTER : LeaveAnswer.LEFT;
                 },
                 parts.workers());
     }

@@ -201,10 +201,17 @@ public class ClusterResource {
                 return ProblemAnswers.of(
                         call, ProblemType.LAST_SERVER, "This is the last server, and agents still need it.");
             }
-            return call.v1()
-                    ? Response.ok().build()
-                    : call.ok(Rendered.json(json -> json.startObject().endObject()))
-                            .build();
+            Response.ResponseBuilder left = call.v1()
+                    ? Response.ok()
+                    : call.ok(Rendered.json(json -> json.startObject().endObject()));
+            if (answer == ClusterService.LeaveAnswer.STILL_VOTER) {
+                Headers.warn(
+                        left,
+                        List.of("this server exits, but still counts as a voter, since no leader could remove it;"
+                                + " start it again, or once there is a leader run: dkron node remove "
+                                + cluster.self().name()));
+            }
+            return left.build();
         });
     }
 

@@ -227,6 +227,8 @@ public final class ClusterService {
     public enum LeaveAnswer {
         /** Done; the process ends. */
         LEFT,
+        /** The process ends, but no leader could take its vote away. */
+        STILL_VOTER,
         /** Refused: this is the last server and agents are alive. */
         LAST_SERVER
     }
