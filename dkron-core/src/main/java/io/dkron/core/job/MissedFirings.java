@@ -54,8 +54,6 @@ public record MissedFirings(
         INCOMPLETE_PERIOD("incomplete-period"),
         /** A parent's result lacked a key that the job's {@code when} names. */
         MISSING_KEY("missing-key"),
-        /** After an edit, a rerun would have left out the job's undone work. */
-        NO_BRANCH("no-branch"),
         /** The job's {@code chain_timeout} passed before it could start. */
         CHAIN_TIMEOUT("chain-timeout");
 

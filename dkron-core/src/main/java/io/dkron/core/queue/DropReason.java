@@ -23,7 +23,6 @@ public enum DropReason {
     JOB_DELETED("the job was deleted while it waited"),
     ROLLBACK("the store went back in time, so it is unknown whether it ran"),
     MISSING_KEY("a result lacks a key that its condition needs"),
-    NO_BRANCH("the value that it was needed for takes no branch since an edit"),
     CHAIN_TIMEOUT("its chain_timeout had passed");
 
     private final String description;
@@ -67,7 +66,6 @@ public enum DropReason {
             case NO_TARGET -> Optional.of(MissedFirings.Reason.NO_TARGET);
             case RESULTS_TOO_LARGE -> Optional.of(MissedFirings.Reason.RESULTS_TOO_LARGE);
             case MISSING_KEY -> Optional.of(MissedFirings.Reason.MISSING_KEY);
-            case NO_BRANCH -> Optional.of(MissedFirings.Reason.NO_BRANCH);
             case CHAIN_TIMEOUT -> Optional.of(MissedFirings.Reason.CHAIN_TIMEOUT);
             case ROLLBACK -> Optional.of(MissedFirings.Reason.ROLLBACK);
         };

@@ -118,7 +118,6 @@ record OutcomeExplainer(JobFacts facts, TimeFormatter times) {
             case NO_TARGET -> "no node or worker could run it";
             case RESULTS_TOO_LARGE -> "the results of its parents were too large";
             case MISSING_KEY -> DropReason.MISSING_KEY.description();
-            case NO_BRANCH -> DropReason.NO_BRANCH.description();
             case CHAIN_TIMEOUT -> DropReason.CHAIN_TIMEOUT.description();
             case INCOMPLETE_PERIOD -> "its parents had not all succeeded for that period";
         };

@@ -177,7 +177,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
         return switch (miss.reason()) {
             case ROLLBACK -> Optional.of(verdict(VerdictState.UNKNOWN, reason));
             case CANCELLED -> Optional.of(verdict(VerdictState.CANCELLED, ""));
-            case MISSING_KEY, NO_BRANCH, CHAIN_TIMEOUT ->
+            case MISSING_KEY, CHAIN_TIMEOUT ->
                 Optional.empty(); // its decision has told that, and may have been revised
             case INCOMPLETE_PERIOD ->
                 byParents().isForgotten() && !restored

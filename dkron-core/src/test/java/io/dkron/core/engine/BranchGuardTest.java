@@ -10,7 +10,6 @@ import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.JobName;
-import io.dkron.core.job.MissedFirings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,13 +78,10 @@ class BranchGuardTest extends BranchFixture {
             assertStaysUndone("left");
             assertThat(verdict("join")).startsWith("not_reached");
         }
-        assertThat(bench.job("left").state().missed())
-                .extracting(MissedFirings::reason)
-                .containsOnly(MissedFirings.Reason.NO_BRANCH);
 
         assertThat(rerun(how, "everything")).containsExactly("left 03-02", "join 03-02");
         assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
-        assertThat(bench.job("left").state().missed()).hasSize(2).allMatch(MissedFirings::madeUp);
+        assertThat(bench.job("left").state().missed()).isEmpty();
     }
 
     @ParameterizedTest
@@ -307,7 +303,6 @@ class BranchGuardTest extends BranchFixture {
         bench.toggle("left");
 
         assertStaysUndone("left");
-        assertThat(bench.job("left").state().missed()).isEmpty();
     }
 
     @Test

@@ -13,7 +13,6 @@ import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
-import io.dkron.core.job.MissedFirings;
 import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.RepairPlanner;
 import io.dkron.core.verdict.Verdict;
@@ -394,9 +393,11 @@ final class BranchSimulation {
     /** Whether a step has failed as {@code no-branch}. It must have been undone, and an edit must have left it out. */
     private boolean hasLostBranch(int day) {
         BranchModel model = days.get(day);
-        List<String> lost = steps.keySet().stream()
-                .filter(job -> bench.job(job).state().missed().stream()
-                        .anyMatch(miss -> miss.reason() == MissedFirings.Reason.NO_BRANCH))
+        List<String> lost = pipeline.chains.all().stream()
+                .filter(run -> run.at().equals(march(day, 2)))
+                .flatMap(run -> pipeline.chains.stored.records(run).steps().stream())
+                .filter(step -> step.reason().code().equals("no-branch"))
+                .map(step -> step.job().value())
                 .toList();
         for (String job : lost) {
             assertThat(model.state(job)).as(this::history).isEqualTo(State.NOT_NEEDED);

@@ -58,7 +58,7 @@ record FollowerStarter(
             }
         } else if (verdict.isNotNeeded()) {
             ChainStep untaken = step.withJoined(joined).notNeeded(verdict.reason(), 0);
-            if (!leaveOutOrFail(chain, follower, untaken, firstRun(chain, follower, now), now)) {
+            if (!leaveOutOrFail(chain, follower, untaken, now)) {
                 decision.undo().run();
             }
         } else if (verdict.state() != StepState.WAITING
@@ -72,20 +72,16 @@ record FollowerStarter(
         }
     }
 
-    /** Returns false if the step has failed, since leaving it out would drop undone work (protocol P52). */
-    private boolean leaveOutOrFail(OpenChainRun chain, JobEntry entry, ChainStep step, PendingRun run, Instant now) {
+    /**
+     * Returns false if the step has failed, since leaving it out would drop undone work (protocol P52). That is no missed run: the
+     * work was undone before, and is reported as that.
+     */
+    private boolean leaveOutOrFail(OpenChainRun chain, JobEntry entry, ChainStep step, Instant now) {
         Optional<StepReason> lost = reopener().reviewer(chain).lostBranch(step);
-        lost.ifPresentOrElse(why -> fail(chain, entry, step, why, run, now), () -> leaveOut(chain, entry, step, now));
+        lost.ifPresentOrElse(
+                why -> chains.record(chain, step.become(StepState.FAILED, why)),
+                () -> leaveOut(chain, entry, step, now));
         return lost.isEmpty();
-    }
-
-    /** Fails the step without a start, and reports that unless its job is switched off. */
-    private void fail(OpenChainRun chain, JobEntry entry, ChainStep step, StepReason why, PendingRun run, Instant now) {
-        PendingRun dropped = run.withInput(inputs.inputOf(chain, entry));
-        chains.record(chain, step.become(StepState.FAILED, why));
-        if (!isInactive(entry, dropped, now)) {
-            admission.drop(entry, dropped, DropReason.named(why.code()), now);
-        }
     }
 
     private BranchReopener reopener() {
@@ -174,9 +170,11 @@ record FollowerStarter(
                     .mapToLong(parent -> numbered.get(parent).group())
                     .findFirst()
                     .orElse(0);
-            return settleFork(chain, entry, step.notNeeded(refusal.get(), group), isRestart, run, now);
+            return settleFork(chain, entry, step.notNeeded(refusal.get(), group), isRestart, now);
         } else if (refusal.isPresent() && !isInactive(entry, run.withInput(plain), now)) {
-            fail(chain, entry, step, refusal.get(), run, now);
+            chains.record(chain, step.become(StepState.FAILED, refusal.get()));
+            admission.drop(
+                    entry, run.withInput(plain), DropReason.named(refusal.get().code()), now); // so that it is notified
             return false;
         }
         WorkUnit unit = chains.unitOf(chain, entry);
@@ -199,14 +197,13 @@ record FollowerStarter(
      *
      * @return false if its work stays undone
      */
-    private boolean settleFork(
-            OpenChainRun chain, JobEntry entry, ChainStep untaken, boolean isRestart, PendingRun run, Instant now) {
+    private boolean settleFork(OpenChainRun chain, JobEntry entry, ChainStep untaken, boolean isRestart, Instant now) {
         List<ChainStep> taken =
                 reopener().reviewer(chain).takenInsteadOf(untaken, untaken.reason(), chain.steps()).stream()
                         .filter(branch -> isNeeded(chain, branch))
                         .toList();
         if (taken.isEmpty()) {
-            return leaveOutOrFail(chain, entry, untaken, run, now);
+            return leaveOutOrFail(chain, entry, untaken, now);
         }
         chains.put(chain, untaken.become(StepState.READY, StepReason.NONE)); // a new leader goes on from here
         if (isRestart) {
@@ -231,7 +228,7 @@ record FollowerStarter(
         return ends;
     }
 
-    /** A job that is switched off is skipped, and fails only if its undone work would otherwise be dropped. */
+    /** A job that is switched off is skipped, and does not fail. */
     private boolean isInactive(JobEntry entry, PendingRun run, Instant now) {
         return admission.decide(entry, run, now) instanceof AdmissionDecision.Drop drop
                 && drop.reason() == DropReason.INACTIVE;

@@ -205,7 +205,6 @@ public final class MissedRunReporter {
             case NO_TARGET -> "no member matches the job";
             case RESULTS_TOO_LARGE -> "the results of its parents are too large";
             case MISSING_KEY -> DropReason.MISSING_KEY.description();
-            case NO_BRANCH -> DropReason.NO_BRANCH.description();
             case CHAIN_TIMEOUT -> DropReason.CHAIN_TIMEOUT.description();
             case INCOMPLETE_PERIOD -> "its parents have not all succeeded for that period";
             case CANCELLED -> "it was cancelled";

@@ -36,7 +36,6 @@ public final class MissedRecords {
     private static boolean continues(MissedFirings before, MissedFirings miss, JobState state) {
         return before.reason() == miss.reason()
                 && miss.reason() != MissedFirings.Reason.INCOMPLETE_PERIOD
-                && miss.reason() != MissedFirings.Reason.NO_BRANCH // each is made up by a success for its own day
                 && !before.madeUp()
                 && Nanos.of(before.last()) > state.lastGroup()
                 && !miss.last().isBefore(before.last());

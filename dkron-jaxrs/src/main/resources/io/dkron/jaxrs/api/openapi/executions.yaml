@@ -134,7 +134,6 @@ paths:
                         - results-too-large
                         - incomplete-period
                         - missing-key
-                        - no-branch
                         - chain-timeout
                     count: {type: integer, format: int64}
                     first: {type: string, format: date-time}
@@ -426,7 +425,6 @@ components:
             - results-too-large
             - incomplete-period
             - missing-key
-            - no-branch
             - chain-timeout
         count: {type: integer, format: int64}
         first: {type: string, format: date-time}

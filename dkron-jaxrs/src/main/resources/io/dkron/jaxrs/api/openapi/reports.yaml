@@ -229,7 +229,6 @@ paths:
                                 - results-too-large
                                 - incomplete-period
                                 - missing-key
-                                - no-branch
                                 - chain-timeout
                             count: {type: integer, format: int64}
                             first: {type: string, format: date-time}
