@@ -1,6 +1,8 @@
 package io.dkron.core.verdict;
 
 import io.dkron.core.backfill.BackfillDraft;
+import io.dkron.core.backfill.BackfillPlan;
+import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.BranchRule;
 import io.dkron.core.chain.BranchRule.TestedValue;
 import io.dkron.core.chain.ChainRun;
@@ -10,6 +12,7 @@ import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.problem.Validated;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,13 +53,26 @@ public final class BranchGuardBuilder {
     }
 
     /** The draft of a backfill with followers, with the guards of its recorded instants. */
-    public BackfillDraft forBackfill(Job job, BackfillDraft draft) {
-        if (!draft.problems().isEmpty() || !hasConditionsBelow(job)) {
+    public BackfillDraft forBackfill(Job job, BackfillRequest request, BackfillDraft draft) {
+        if (!hasConditionsBelow(job)) {
             return draft;
         }
+        Validated<BackfillPlan> selected = verdicts.source()
+                .backfills()
+                .apply(job)
+                .plan(
+                        draft,
+                        request,
+                        verdicts.source().graph().timetables().apply(job).zone());
+        if (!selected.problems().isEmpty()) {
+            return draft;
+        }
+        BackfillPlan plan = selected.orThrow();
         Map<Instant, BranchGuard> guards = new HashMap<>();
-        for (Instant at : draft.plan().orThrow().instants()) {
-            BranchGuard guard = below(job, Optional.of(at), draft.params().orThrow());
+        for (Instant at : plan.instants()) {
+            BranchGuard guard = plan.unitOf(at)
+                    .map(unit -> below(job, unit))
+                    .orElseGet(() -> below(job, Optional.of(at), draft.params().orThrow()));
             if (!guard.equals(BranchGuard.NONE)) {
                 guards.put(at, guard);
             }
@@ -132,7 +150,7 @@ public final class BranchGuardBuilder {
     }
 
     /**
-     * A value is unknown if its result has expired, or if the last rerun failed or left out the job that gives it. It was then one that
+     * A value is unknown if its result has expired or lacks the key, or if the last rerun failed or left out the job that gives it. It was then one that
      * an edit has taken from a condition, or the one in the last guard.
      */
     private Set<String> values(Verdict work, Set<Verdict> path, Set<String> before) {
@@ -146,9 +164,13 @@ public final class BranchGuardBuilder {
                 .filter(step -> path.contains(step) || !step.runs().isEmpty())
                 .flatMap(edits::retiredValues)
                 .map(TestedValue::digest);
-        Stream<String> unknown = Stream.concat(retired, isSameInput ? before.stream() : Stream.empty())
-                .filter(value -> !keys.contains(TestedValue.keyOf(value)));
-        return Stream.concat(known.stream(), unknown).collect(Collectors.toSet());
+        Predicate<String> isUnknown = value -> !keys.contains(TestedValue.keyOf(value));
+        return Stream.of(
+                        known.stream(),
+                        isCutOff(work) ? retired : retired.filter(isUnknown), // several may have been renamed at once
+                        before.stream().filter(isUnknown).filter(any -> isSameInput))
+                .flatMap(Function.identity())
+                .collect(Collectors.toSet());
     }
 
     /** Whether its present input takes this branch, or did so before an edit. */
@@ -163,12 +185,9 @@ public final class BranchGuardBuilder {
     private List<String> testedBy(Verdict step) {
         return tested.computeIfAbsent(
                 step,
-                any -> new BranchRule(
-                                verdicts.jobOf(step).definition(),
-                                parentsOf(step).ends())
-                        .testedValues(edits.storedParams(step)).stream()
-                                .map(TestedValue::digest)
-                                .toList());
+                any -> edits.testedValues(verdicts.jobOf(step).definition(), step).stream()
+                        .map(TestedValue::digest)
+                        .toList());
     }
 
     private ParentVerdicts parentsOf(Verdict step) {

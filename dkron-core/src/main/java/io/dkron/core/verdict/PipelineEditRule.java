@@ -142,10 +142,23 @@ final class PipelineEditRule {
                 .anyMatch(branch -> (branch.isAdded() || wasNotTaken(branch)) && isOpen(branch));
     }
 
-    /** Whether its present input has all that its {@code when} asks for, or one that it has had since this work began. */
+    /** Whether no present value contradicts its {@code when}, or one that it has had since this work began. A key may be missing. */
     boolean meetsSomeCondition(Verdict verdict) {
         return Stream.concat(Stream.of(verdicts.jobOf(verdict).definition()), earlierConditions(verdict))
-                .anyMatch(definition -> whyNot(definition, verdict).isEmpty());
+                .anyMatch(definition -> whyNot(definition, verdict).isEmpty()
+                        || testedValues(definition, verdict).stream().allMatch(BranchRule.TestedValue::allowed));
+    }
+
+    List<BranchRule.TestedValue> testedValues(JobDefinition definition, Verdict verdict) {
+        return BranchRule.appliesTo(definition)
+                ? ruleFor(definition, verdict).testedValues(storedParams(verdict))
+                : List.of();
+    }
+
+    private BranchRule ruleFor(JobDefinition definition, Verdict verdict) {
+        return new BranchRule(
+                definition,
+                verdicts.parentsOf(verdicts.jobOf(verdict), verdict.unit()).ends());
     }
 
     /** Undone work that the leader would leave out if these ran again. New results are judged by today's conditions. */
@@ -276,14 +289,9 @@ final class PipelineEditRule {
     }
 
     private Optional<StepReason> whyNot(JobDefinition definition, Verdict verdict) {
-        if (!BranchRule.appliesTo(definition)) {
-            return Optional.empty();
-        }
-        return new BranchRule(
-                        definition,
-                        verdicts.parentsOf(verdicts.jobOf(verdict), verdict.unit())
-                                .ends())
-                .whyNotAfter(storedParams(verdict));
+        return BranchRule.appliesTo(definition)
+                ? ruleFor(definition, verdict).whyNotAfter(storedParams(verdict))
+                : Optional.empty();
     }
 
     Map<String, String> storedParams(Verdict verdict) {

@@ -322,6 +322,51 @@ class BranchGuardTest extends BranchFixture {
     }
 
     @Test
+    void p52TheRetryOfABackfillIsGuarded() {
+        failAt("left");
+        pipeline.backfill("extract", 2, 2, "'chain':true");
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.fail("left", 1);
+        edit("left", when("everything"));
+
+        for (int i = 0; i < 2; i++) {
+            assertThat(pipeline.backfill("extract", 2, 2, "'chain':true,'only':'failed'"))
+                    .hasSize(1);
+            chains.succeed("extract", Map.of("mode", "all"));
+            pipeline.work();
+            assertStaysUndone("left");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void p52TheGuardOutlastsAResultWithoutTheKey(Rerun how) {
+        failAt("left");
+        edit("left", when("everything"));
+        start(how);
+        chains.succeed("extract", Map.of("kind", "everything"));
+        pipeline.work();
+        assertThat(verdict("left")).isEqualTo("failed missing-key");
+
+        assertThat(rerun(how, "all")).isEmpty();
+
+        assertStaysUndone("left");
+    }
+
+    @Test
+    void p52EachValueThatWasRenamedAtOnceIsGuarded() {
+        branches();
+        edit("left", "'needs':[{'job':'extract','when':{'mode':['all','big']}}]");
+        chains.succeed("extract", Map.of("mode", "big"));
+        chains.fail("left", 1);
+        edit("left", "'needs':[{'job':'extract','when':{'mode':['everything','large']}}]");
+
+        rerun(Rerun.RESUME, "all");
+
+        assertStaysUndone("left");
+    }
+
+    @Test
     void aDayThatWasDoneIsJudgedByTodaysConditions() {
         branches();
         chains.succeed("extract", Map.of("mode", "all"));

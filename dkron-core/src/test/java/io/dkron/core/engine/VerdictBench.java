@@ -201,7 +201,7 @@ final class VerdictBench {
                 ? all
                 : reader.verdicts().withoutCovered(job, wanted, all, continues, repairs);
         BackfillDraft draft = wanted.chain()
-                ? new BranchGuardBuilder(reader.verdicts().reader()).forBackfill(job, selected)
+                ? new BranchGuardBuilder(reader.verdicts().reader()).forBackfill(job, wanted, selected)
                 : selected;
         Outcome outcome = days.runs.queue.ask(request -> new Event.StartBackfill(
                 bench.now, request, job.name(), wanted, false, Optional.of(draft), continues, repairs));

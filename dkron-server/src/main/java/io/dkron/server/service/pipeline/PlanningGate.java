@@ -121,7 +121,7 @@ public final class PlanningGate {
                 ? all
                 : source.verdicts().get().withoutCovered(job, start.wanted(), all, start.continues(), start.repairs());
         BackfillDraft draft = start.wanted().chain()
-                ? new BranchGuardBuilder(source.verdicts().get().reader()).forBackfill(job, selected)
+                ? new BranchGuardBuilder(source.verdicts().get().reader()).forBackfill(job, start.wanted(), selected)
                 : selected;
         if (start.dryRun()) {
             List<Problem> problems = BackfillHistory.of(
