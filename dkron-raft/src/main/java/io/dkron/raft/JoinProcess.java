@@ -142,7 +142,7 @@ final class JoinProcess {
                 .toList();
         if (same.stream().anyMatch(about -> about.getRemovedList().contains(own))) {
             file.change(now -> now.in(Phase.GONE));
-            return Optional.of("this server was removed from the cluster; start it again to join as a new one");
+            return Optional.of("this server was removed from the cluster, and joins as a new one");
         }
         return awaitMajority(membership, same);
     }

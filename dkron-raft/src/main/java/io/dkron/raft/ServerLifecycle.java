@@ -191,6 +191,10 @@ final class ServerLifecycle {
             joining.orElseThrow().begin(cluster, local.applied());
         }
         Optional<String> missing = joining.orElseThrow().proceed();
+        if (membership.phase() == Phase.MEMBER && serverState.membership().phase() == Phase.GONE) {
+            logOpener.beginAnew(serverState.file().orElseThrow()); // it was removed while it was down
+            tellGossip(parts.settings().port());
+        }
         if (missing.isPresent()) {
             waits(missing.get());
             return;

@@ -47,6 +47,31 @@ class MembershipTest extends SeveralServers {
     }
 
     @Test
+    void aServerThatWasRemovedWhileItWasDownJoinsAsANewOneAtItsNextStart() throws Exception {
+        TestServer a = server("a").start();
+        await().atMost(20, TimeUnit.SECONDS).until(a::leads);
+        server("b").joining().start();
+        TestServer c = server("c").joining().start();
+        voters(a, 3);
+        String old = c.group().raftId().orElseThrow();
+        c.stop();
+        assertThat(a.group()
+                        .operations()
+                        .remove(old)
+                        .toCompletableFuture()
+                        .join()
+                        .change())
+                .isEqualTo(RaftOperations.Change.DONE);
+        committed(a.put("meanwhile", "1"));
+
+        c.start();
+
+        voters(a, 3);
+        copied("meanwhile");
+        assertThat(a.group().operations().serverIds()).doesNotContain(old);
+    }
+
+    @Test
     void aRetiredServerKeepsItsVoteUntilItLeavesAndThenStaysOut() throws Exception {
         TestServer a = server("a").start();
         TestServer b = server("b").joining().start();
