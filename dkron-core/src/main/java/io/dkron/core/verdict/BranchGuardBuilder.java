@@ -35,6 +35,7 @@ public final class BranchGuardBuilder {
     private final PipelineEditRule edits;
     private final Map<Verdict, Boolean> cutOff = new HashMap<>();
     private final Map<Verdict, Boolean> replaced = new HashMap<>();
+    private final Map<Verdict, List<TestedValue>> retiredBelow = new HashMap<>();
     private final Map<Verdict, List<String>> tested = new HashMap<>();
 
     public BranchGuardBuilder(VerdictReader verdicts) {
@@ -165,9 +166,18 @@ public final class BranchGuardBuilder {
                 .flatMap(edits::retiredValues)
                 .map(TestedValue::digest);
         Predicate<String> isUnknown = value -> !keys.contains(TestedValue.keyOf(value));
+        // If the pipeline's values were renamed, a parent that is not fixed yet may give any of the old ones.
+        boolean isRenamed = isCutOff(work) || path.stream().anyMatch(step -> !edits.isOpen(step));
+        Stream<String> ofOtherBranches = above.stream()
+                .filter(step -> isRenamed && !step.equals(work))
+                .flatMap(step -> retiredBelow
+                        .computeIfAbsent(step, fork -> edits.retiredBelow(fork).toList())
+                        .stream())
+                .map(TestedValue::digest);
         return Stream.of(
                         known.stream(),
-                        isCutOff(work) ? retired : retired.filter(isUnknown), // several may have been renamed at once
+                        isRenamed ? retired : retired.filter(isUnknown),
+                        ofOtherBranches,
                         before.stream().filter(isUnknown).filter(any -> isSameInput))
                 .flatMap(Function.identity())
                 .collect(Collectors.toSet());

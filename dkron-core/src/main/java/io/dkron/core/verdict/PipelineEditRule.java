@@ -113,6 +113,16 @@ final class PipelineEditRule {
         return earlierConditions(verdict).flatMap(BranchRule::listedValues).filter(value -> !today.contains(value));
     }
 
+    /** The values that the followers of this job have listed since the work began, and that none of them lists now. */
+    Stream<BranchRule.TestedValue> retiredBelow(Verdict fork) {
+        List<Verdict> branches = followers(fork).toList();
+        Set<BranchRule.TestedValue> today = branches.stream()
+                .flatMap(
+                        branch -> BranchRule.listedValues(verdicts.jobOf(branch).definition()))
+                .collect(Collectors.toSet());
+        return branches.stream().flatMap(this::retiredValues).filter(value -> !today.contains(value));
+    }
+
     /** Whether no new result would take one of these branches. */
     private boolean areLeftOutByParameters(Set<Verdict> branches) {
         List<StepReason> reasons = branches.stream()
@@ -377,7 +387,8 @@ final class PipelineEditRule {
         return fork.filter(this::wasNotTaken).anyMatch(this::isOpen);
     }
 
-    private boolean isOpen(Verdict branch) {
+    /** Whether today's conditions take this branch with its present input. */
+    boolean isOpen(Verdict branch) {
         Job job = verdicts.jobOf(branch);
         return verdicts.parentsOf(job, branch.unit()).deadEnds().isEmpty()
                 && whyLeftOut(job.definition(), branch).isEmpty();

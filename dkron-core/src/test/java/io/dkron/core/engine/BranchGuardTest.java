@@ -366,6 +366,20 @@ class BranchGuardTest extends BranchFixture {
         assertStaysUndone("left");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"left", "join"})
+    void p52TheOldValueOfAnotherRenamedBranchDoesNotCompleteTheDay(String failed) {
+        failAt(failed);
+        edit("left", when("everything"));
+        edit("right", when("delta"));
+
+        for (String old : List.of("new", "all", "new")) {
+            assertThat(rerun(Rerun.BACKFILL, old)).isEmpty();
+            assertStaysUndone(failed);
+        }
+        assertThat(rerun(Rerun.BACKFILL, "delta")).containsExactly("right 03-02", "join 03-02");
+    }
+
     @Test
     void aDayThatWasDoneIsJudgedByTodaysConditions() {
         branches();
