@@ -12,23 +12,25 @@ import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.problem.InvalidInputException;
+import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Validated;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Lists the undone work that a rerun must not leave out, with the values that it was needed for. The leader has no verdicts, so
- * the request brings this list (protocol P52). For one request.
+ * the request brings this list (protocol P52). For one request. Its methods throw {@link InvalidInputException} if the list has no room
+ * for the work that an edit has put at risk.
  */
 public final class BranchGuardBuilder {
     private final VerdictReader verdicts;
@@ -46,8 +48,9 @@ public final class BranchGuardBuilder {
     /** The input of a run by hand, with the recorded work that its time names, and the guard for what that has left undone. */
     public RunInput forRun(Job job, RunInput input) {
         Optional<WorkUnit> unit = input.at().flatMap(at -> verdicts.repeatedBy(job, at, input.params()));
-        BranchGuard guard =
-                input.alone() || !hasConditionsBelow(job) ? BranchGuard.NONE : below(job, input.at(), input.params());
+        BranchGuard guard = input.alone() || !hasConditionsBelow(job)
+                ? BranchGuard.NONE
+                : unit.map(recorded -> below(job, recorded)).orElseGet(() -> below(job, input.at(), input.params()));
         return unit.map(input::withUnit)
                 .orElse(input)
                 .withContext(input.context().withGuard(guard));
@@ -121,25 +124,37 @@ public final class BranchGuardBuilder {
 
     private BranchGuard of(Stream<Verdict> work, BranchGuard earlier) {
         Map<JobName, Set<String>> needed = new LinkedHashMap<>();
-        work.filter(verdict -> !verdict.state().isDone())
-                .sorted(Comparator.comparing(verdict -> !isCutOff(verdict)))
-                .forEach(verdict -> valuesFor(verdict, earlier)
-                        .filter(values -> !values.isEmpty())
-                        .ifPresent(values -> needed.put(verdict.job(), values)));
+        Map<JobName, Set<String>> unaffected = new LinkedHashMap<>();
+        for (Verdict undone : work.filter(verdict -> !verdict.state().isDone()).toList()) {
+            Set<Verdict> path = Lineage.reachable(List.of(undone), this::takenAbove);
+            Optional<Set<String>> before = earlier.valuesOf(undone.job());
+            if (isNeeded(undone, path, before.isPresent())) {
+                boolean atRisk = isCutOff(undone) || path.stream().anyMatch(step -> !edits.isOpen(step));
+                Set<String> values = values(undone, path, atRisk, before.orElse(Set.of()));
+                if (!values.isEmpty()) {
+                    (atRisk ? needed : unaffected).put(undone.job(), values);
+                }
+            }
+        }
+        if (BranchGuard.of(needed).steps().size() < needed.size()) {
+            throw new InvalidInputException(List.of(new Problem(
+                    "",
+                    needed.size() + " undone steps were needed for a value that their when no longer lists. That is"
+                            + " more than a rerun can protect from being left out. List the old value again, beside"
+                            + " the new one, until this work is done.")));
+        }
+        needed.putAll(unaffected); // only a later edit can make a rerun leave these out
         return BranchGuard.of(needed);
     }
 
-    /** Empty unless the work is known to be needed. */
-    private Optional<Set<String>> valuesFor(Verdict work, BranchGuard earlier) {
-        Set<Verdict> path = Lineage.reachable(List.of(work), this::takenAbove);
-        Optional<Set<String>> before = earlier.valuesOf(work.job());
+    /** Whether the work is known to be needed. @param path the work and the steps that lead to it */
+    private boolean isNeeded(Verdict work, Set<Verdict> path, boolean wasGuarded) {
         ParentVerdicts.Fulfilment fulfilment = parentsOf(work).fulfilment();
         boolean wasDue = fulfilment == ParentVerdicts.Fulfilment.MET
                 || (fulfilment != ParentVerdicts.Fulfilment.NOT_NEEDED
-                        && (before.isPresent() || !work.runs().isEmpty()));
-        boolean isNeeded = (isCutOff(work) || (wasDue && path.stream().allMatch(this::wasTaken)))
+                        && (wasGuarded || !work.runs().isEmpty()));
+        return (isCutOff(work) || (wasDue && path.stream().allMatch(this::wasTaken)))
                 && path.stream().noneMatch(step -> replaced.computeIfAbsent(step, edits::isReplaced));
-        return isNeeded ? Optional.of(values(work, path, before.orElse(Set.of()))) : Optional.empty();
     }
 
     /** The parents that lead to it, or did so until a rerun failed above them. */
@@ -151,36 +166,46 @@ public final class BranchGuardBuilder {
     }
 
     /**
-     * A value is unknown if its result has expired or lacks the key, or if the last rerun failed or left out the job that gives it. It was then one that
-     * an edit has taken from a condition, or the one in the last guard.
+     * The digests of the values for which the work was needed. A key's value is unknown if its result has expired or lacks the key, or if the last
+     * rerun failed or left out the job that gives it. It was then one that an edit has taken from a condition, or the one in the last guard.
+     *
+     * @param atRisk whether today's conditions would leave the work out
+     * @param before the values in the last guard
      */
-    private Set<String> values(Verdict work, Set<Verdict> path, Set<String> before) {
+    private Set<String> values(Verdict work, Set<Verdict> path, boolean atRisk, Set<String> before) {
         Set<Verdict> above = Lineage.reachable(List.of(work), verdicts::above);
         Set<String> known =
                 above.stream().flatMap(step -> testedBy(step).stream()).collect(Collectors.toSet());
         Set<String> keys = known.stream().map(TestedValue::keyOf).collect(Collectors.toSet());
-        boolean isSameInput =
-                before.stream().allMatch(value -> known.contains(value) || !keys.contains(TestedValue.keyOf(value)));
-        Stream<String> retired = above.stream()
+        Predicate<String> isUnknown = value -> !keys.contains(TestedValue.keyOf(value));
+        Set<String> values = new HashSet<>(known);
+        retiredOn(above, path).filter(value -> atRisk || isUnknown.test(value)).forEach(values::add);
+        if (atRisk) { // a parent that is not fixed yet may give the old value of any branch
+            above.stream()
+                    .filter(step -> !step.equals(work))
+                    .flatMap(this::retiredBelow)
+                    .forEach(values::add);
+        }
+        boolean isSameInput = before.stream().allMatch(isUnknown.or(known::contains));
+        if (isSameInput) {
+            before.stream().filter(isUnknown).forEach(values::add);
+        }
+        return values;
+    }
+
+    /** The values that edits have taken from the conditions of those steps that are on the path or have run. */
+    private Stream<String> retiredOn(Set<Verdict> steps, Set<Verdict> path) {
+        return steps.stream()
                 .filter(step -> path.contains(step) || !step.runs().isEmpty())
                 .flatMap(edits::retiredValues)
                 .map(TestedValue::digest);
-        Predicate<String> isUnknown = value -> !keys.contains(TestedValue.keyOf(value));
-        // If the pipeline's values were renamed, a parent that is not fixed yet may give any of the old ones.
-        boolean isRenamed = isCutOff(work) || path.stream().anyMatch(step -> !edits.isOpen(step));
-        Stream<String> ofOtherBranches = above.stream()
-                .filter(step -> isRenamed && !step.equals(work))
-                .flatMap(step -> retiredBelow
-                        .computeIfAbsent(step, fork -> edits.retiredBelow(fork).toList())
-                        .stream())
+    }
+
+    private Stream<String> retiredBelow(Verdict fork) {
+        return retiredBelow
+                .computeIfAbsent(fork, any -> edits.retiredBelow(fork).toList())
+                .stream()
                 .map(TestedValue::digest);
-        return Stream.of(
-                        known.stream(),
-                        isRenamed ? retired : retired.filter(isUnknown),
-                        ofOtherBranches,
-                        before.stream().filter(isUnknown).filter(any -> isSameInput))
-                .flatMap(Function.identity())
-                .collect(Collectors.toSet());
     }
 
     /** Whether its present input takes this branch, or did so before an edit. */

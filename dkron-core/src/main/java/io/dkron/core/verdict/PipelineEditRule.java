@@ -45,6 +45,9 @@ final class PipelineEditRule {
 
     private final VerdictReader verdicts;
     private final Map<JobName, List<Change>> changes = new HashMap<>();
+    // Each branch of a fork asks about all its siblings.
+    private final Map<Verdict, List<Verdict>> branchesByFork = new HashMap<>();
+    private final Map<Verdict, Boolean> notTaken = new HashMap<>();
 
     PipelineEditRule(VerdictReader verdicts) {
         this.verdicts = verdicts;
@@ -377,10 +380,16 @@ final class PipelineEditRule {
     }
 
     private Stream<Verdict> branchesAfter(Verdict parent) {
-        return followers(parent)
-                .filter(branch -> verdicts.jobOf(branch).definition().needs().stream()
-                        .anyMatch(need ->
-                                need.job().equals(parent.job()) && !need.when().isEmpty()));
+        Predicate<Need> isCondition =
+                need -> need.job().equals(parent.job()) && !need.when().isEmpty();
+        return branchesByFork
+                .computeIfAbsent(
+                        parent,
+                        fork -> followers(fork)
+                                .filter(branch -> verdicts.jobOf(branch).definition().needs().stream()
+                                        .anyMatch(isCondition))
+                                .toList())
+                .stream();
     }
 
     private boolean opensAnotherBranch(Stream<Verdict> fork) {
@@ -396,11 +405,13 @@ final class PipelineEditRule {
 
     /** A branch that was added since counts only with undone work below it, since a repair would not run it otherwise. */
     private boolean wasNotTaken(Verdict branch) {
-        return branch.isUntaken()
-                || (branch.isAdded() && leadsToUndoneWork(branch))
-                || (branch.state().needsRepair()
-                        && earlierConditions(branch)
-                                .anyMatch(old -> whyLeftOut(old, branch).isPresent()));
+        return notTaken.computeIfAbsent(
+                branch,
+                any -> branch.isUntaken()
+                        || (branch.isAdded() && leadsToUndoneWork(branch))
+                        || (branch.state().needsRepair()
+                                && earlierConditions(branch)
+                                        .anyMatch(old -> whyLeftOut(old, branch).isPresent())));
     }
 
     private boolean leadsToUndoneWork(Verdict added) {

@@ -3,6 +3,7 @@ package io.dkron.core.engine;
 import static io.dkron.core.engine.PipelineBench.daily;
 import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
@@ -10,10 +11,12 @@ import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.JobName;
+import io.dkron.core.problem.InvalidInputException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -82,6 +85,28 @@ class BranchGuardTest extends BranchFixture {
         assertThat(rerun(how, "everything")).containsExactly("left 03-02", "join 03-02");
         assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
         assertThat(bench.job("left").state().missed()).isEmpty();
+    }
+
+    @Test
+    void p52ARerunIsRefusedIfItCannotGuardAllStepsThatAnEditHasCutOff() {
+        List<String> steps = IntStream.range(100, 200)
+                .mapToObj(number -> "load-" + number + "-" + "x".repeat(160))
+                .toList();
+        runs.save("extract", daily(2));
+        steps.forEach(step -> runs.save(step, when("all")));
+        passUntil(2, 2);
+        chains.succeed("extract", Map.of("mode", "all"));
+        steps.forEach(step -> chains.fail(step, 1));
+        assertThat(resumeRefusal(chains.newest(), "extract")).as("no edit yet").isEmpty();
+        steps.forEach(step -> runs.save(step, when("everything")));
+
+        assertThat(Rerun.values())
+                .allSatisfy(how -> assertThatThrownBy(() -> start(how))
+                        .isInstanceOf(InvalidInputException.class)
+                        .hasMessageStartingWith("100 undone steps"));
+
+        steps.forEach(step -> runs.save(step, "'needs':[{'job':'extract','when':{'mode':['all','everything']}}]"));
+        assertThat(rerun(Rerun.RESUME, "all")).hasSize(100);
     }
 
     @ParameterizedTest

@@ -16,6 +16,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Timetable;
 import io.dkron.core.kind.RecordCache;
+import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.verdict.BranchGuardBuilder;
 import io.dkron.core.verdict.VerdictProvider;
@@ -107,6 +108,9 @@ public final class PlanningGate {
                         (any, failure) -> planning.compute(caller, (name, open) -> open == 1 ? null : open - 1))
                 .thenCompose(Function.identity())
                 .exceptionally(failure -> {
+                    if (failure.getCause() instanceof InvalidInputException refused) {
+                        return new Outcome.Invalid(refused.problems());
+                    }
                     LOG.log(Level.ERROR, "schedule not computed for a request", failure);
                     return new Outcome.Unavailable(
                             request.id(), "the schedule could not be computed; see the leader's log");
@@ -114,7 +118,6 @@ public final class PlanningGate {
     }
 
     private CompletionStage<Outcome> plan(LeaderRoute engine, Event.StartBackfill start, Job job) {
-
         BackfillDraft all = BackfillPlanner.draft(job, timetable(job), start.wanted(), clock.instant());
         BackfillDraft selected = start.wanted().only() == BackfillRequest.Only.ALL
                         && start.origin() == Backfill.Origin.REQUEST
