@@ -339,10 +339,14 @@ final class BranchSimulation {
     private void follow(int day, String request, List<String> restarted, boolean timed) {
         log.add("day " + day + ": " + request + " of " + restarted + " at " + bench.now);
         BranchModel model = days.get(day);
+        Set<String> stale = model.below(model.cells.keySet().stream()
+                .filter(job -> model.state(job) == State.NOT_REACHED)
+                .collect(Collectors.toSet())); // a handler runs although its parent was not reached
         undoneBefore = steps.keySet().stream()
                 .filter(job -> restarted.contains(job)
                         || !model.cells.containsKey(job)
                         || !model.state(job).isDone()
+                        || stale.contains(job)
                         || request.equals("repair")
                         || ranAlone.contains(day))
                 .toList();
