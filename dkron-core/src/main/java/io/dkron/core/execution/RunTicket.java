@@ -1,7 +1,6 @@
 package io.dkron.core.execution;
 
 import java.time.Instant;
-import java.util.Collections;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -18,10 +17,7 @@ public record RunTicket(SortedMap<String, Integer> pools, Optional<Instant> queu
     public static final RunTicket NONE = new RunTicket(new TreeMap<>(), Optional.empty());
 
     public RunTicket {
-        // Not by SortedMaps.copyOf: initialising that class needs NONE, which may be under construction here.
-        pools = pools.isEmpty()
-                ? Collections.emptySortedMap()
-                : Collections.unmodifiableSortedMap(new TreeMap<>(pools));
+        pools = SortedMaps.copyOf(pools);
         Objects.requireNonNull(queuedAt, "queuedAt");
     }
 

@@ -38,17 +38,19 @@ public final class RerunAdvisor {
 
     String describe(PipelineEditRule.CutOff cut) {
         boolean isFixed = edits.followsReopenedBranch(cut.work());
-        String fault = isFixed
-                ? "left out a branch before the pipeline was edited"
-                : "takes no branch since the pipeline was edited; fix ";
+        String dismissal =
+                cut.work().unit().hasDefaults() ? "" : "a new run counts as other work, so dismiss this afterwards; ";
         return edits.restartPoint(cut)
-                .map(point -> whereToBegin(point, fault + (isFixed ? "" : "that job or the conditions first")))
-                .orElseGet(
-                        () -> "the stored input " + fault + (isFixed ? "" : "the input or the conditions first") + "; "
-                                + (cut.work().unit().hasDefaults()
-                                        ? ""
-                                        : "a new run counts as other work, so dismiss this afterwards; ")
-                                + howToRerun(cut.work()));
+                .map(point -> whereToBegin(point, fault(isFixed, "that job")))
+                .orElseGet(() ->
+                        "the stored input " + fault(isFixed, "the input") + "; " + dismissal + howToRerun(cut.work()));
+    }
+
+    /** @param source what gave the value that takes no branch */
+    private static String fault(boolean isFixed, String source) {
+        return isFixed
+                ? "left out a branch before the pipeline was edited"
+                : "takes no branch since the pipeline was edited; fix " + source + " or the conditions first";
     }
 
     String whereToBegin(Verdict parent, String fault) {

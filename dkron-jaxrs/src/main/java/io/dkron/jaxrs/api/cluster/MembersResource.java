@@ -189,12 +189,7 @@ public class MembersResource {
 
     /** The leader does that by itself only while more than three servers remain. Fails if the vote stays. */
     private CompletionStage<Void> removeVoter(String name) {
-        boolean isGone =
-                cluster.members().stream().anyMatch(member -> member.name().equals(name) && !member.alive());
-        Optional<RaftOperations.Server> voter = cluster.raft().filter(any -> isGone).stream()
-                .flatMap(raft -> raft.status().servers().stream())
-                .filter(server -> server.voter() && server.node().equals(name))
-                .findFirst();
+        Optional<RaftOperations.Server> voter = cluster.voterOfAbsent(name);
         if (voter.isEmpty()) {
             return CompletableFuture.completedStage(null);
         } else if (!voter.get().state().equals("failed")) {

@@ -184,6 +184,15 @@ public final class ClusterService {
         return view.forget(name);
     }
 
+    /** The vote that a failed or departed member still has in the Raft group. */
+    public Optional<RaftOperations.Server> voterOfAbsent(String name) {
+        boolean isAbsent = members().stream().anyMatch(member -> member.name().equals(name) && !member.alive());
+        return raft().filter(any -> isAbsent).stream()
+                .flatMap(raft -> raft.status().servers().stream())
+                .filter(server -> server.voter() && server.node().equals(name))
+                .findFirst();
+    }
+
     /** The name of the store's backend. */
     public String backend() {
         return backend;

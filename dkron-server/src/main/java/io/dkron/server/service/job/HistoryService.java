@@ -67,10 +67,8 @@ public final class HistoryService {
      * Records a change that was made outside the store. Returns at once; if the leader cannot store the record, the log has it.
      */
     public void note(Request request, Subject what, String action) {
-        announce(
-                request.verifiedBy(Optional.empty()),
-                what,
-                action); // what was done is recorded even after a revocation
+        // What was done is recorded even after a revocation.
+        announce(request.verifiedBy(Optional.empty()), what, action);
     }
 
     /** The same in a request of this node, for what has no request of its own. */
