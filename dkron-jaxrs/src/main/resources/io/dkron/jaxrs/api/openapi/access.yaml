@@ -229,7 +229,7 @@ paths:
     put:
       operationId: saveUser
       summary: Create a user, or change what is sent
-      description: A new password ends the user's sessions, except the one that sends it.
+      description: A new password ends the user's sessions, except the one that sends it. A change of only grants or only nodes gets 409 if another request changed either at the same time.
       x-role: admin
       parameters:
         - $ref: '#/components/parameters/NameInPath'

@@ -65,7 +65,8 @@ paths:
       x-role: admin
       responses:
         '200':
-          description: left
+          description: left; with a Warning if no leader could take its vote away
+          headers: {Warning: {schema: {type: string}}}
           content: {application/json: {schema: {type: object, properties: {}}}}
         '409':
           description: 'last-server: agents are alive and would have no server'
@@ -126,7 +127,7 @@ paths:
           description: forgotten
           content: {application/json: {schema: {type: object, properties: {}}}}
         '409':
-          description: 'member-alive: it has not failed'
+          description: 'member-alive: it has not failed; raft-refused: its vote cannot be taken away'
           content: {application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default: {$ref: '#/components/responses/Problem'}
 
