@@ -39,6 +39,7 @@ final class JoinProcess {
     private final GroupCalls calls;
     private final String incarnation;
     private RejoinCheck rejoinCheck = RejoinCheck.NONE;
+    private boolean superseded;
 
     JoinProcess(RaftSettings settings, RaftMembershipFile file, Peers peers, GroupCalls calls, String incarnation) {
         this.settings = Objects.requireNonNull(settings, "settings");
@@ -133,6 +134,7 @@ final class JoinProcess {
                         + " this data directory to join as a new server");
             }
             if (about.getPredecessor().equals(cluster)) {
+                superseded = true;
                 return Optional.of("cluster " + cluster + " was recovered as " + about.getCluster()
                         + "; empty the data directory to join it as a new server");
             }
@@ -145,6 +147,11 @@ final class JoinProcess {
             return Optional.of("this server was removed from the cluster, and joins as a new one");
         }
         return awaitMajority(membership, same);
+    }
+
+    /** Whether the cluster was found to have been recovered without this server. */
+    boolean isSuperseded() {
+        return superseded;
     }
 
     /** What the other members last said about this server. */
@@ -176,10 +183,13 @@ final class JoinProcess {
         }
         int needed = rejoinCheck.needed();
         long there = others + (members.contains(membership.raftId()) ? 1 : 0);
+        // The others look for a member that is missing, but not for one that they have removed.
+        String hint =
+                settings.joins() || !same.isEmpty() ? "" : "; if the others are running, start this server with join";
         return there >= needed
                 ? Optional.empty()
                 : Optional.of("waiting for servers: " + there + " of " + members.size() + " are up, " + needed
-                        + " are needed");
+                        + " are needed" + hint);
     }
 
     /** Asks the leader for admission. */

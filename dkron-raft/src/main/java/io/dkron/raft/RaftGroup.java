@@ -8,6 +8,7 @@ import io.dkron.core.store.LocalStore;
 import io.dkron.core.store.Store;
 import io.grpc.BindableService;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -96,17 +97,18 @@ public final class RaftGroup implements AutoCloseable {
 
     /**
      * Adds the cluster of this node's data to what gossip first tells about it. Without that, any cluster would admit
-     * the node until its store is open.
+     * the node until its store is open. Likewise, a retired server would get runs until then.
      *
      * @throws IOException if a file is damaged; the message names it
      */
     public Peer introduced(Peer self) throws IOException {
         Optional<RaftMembership> known =
                 Recovery.isAsked(settings) ? Optional.empty() : RaftMembershipFile.peek(settings.folder());
-        return known.filter(membership -> membership.phase() == RaftMembership.Phase.MEMBER)
-                .flatMap(RaftMembership::cluster)
+        Optional<RaftMembership> member = known.filter(membership -> membership.phase() == RaftMembership.Phase.MEMBER);
+        return member.flatMap(RaftMembership::cluster)
                 .map(self::inCluster)
-                .orElse(self);
+                .orElse(self)
+                .withRetired(member.isEmpty() && Files.exists(settings.retiredFile()));
     }
 
     /** Starts to take part; returns at once. Call it once. */
@@ -157,6 +159,16 @@ public final class RaftGroup implements AutoCloseable {
     /** Whether damage was found in this server's store or log; {@link #notices} describes it. */
     public boolean storeDamaged() {
         return serverState.damage().isPresent();
+    }
+
+    /** For how long this server's copy may have missed commits; the time before its start counts too. */
+    public Duration copyAge() {
+        return lifecycle.copyAge();
+    }
+
+    /** Whether this server knows that it was removed, and has not caught up as a new member since. */
+    public boolean removed() {
+        return lifecycle.removed();
     }
 
     /** Whether this server leads and has applied all earlier commits. */

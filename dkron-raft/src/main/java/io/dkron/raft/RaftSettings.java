@@ -47,6 +47,11 @@ public record RaftSettings(
         }
     }
 
+    /** An operator creates this file to keep a server that has left from joining again. */
+    Path retiredFile() {
+        return folder.resolveSibling("retired");
+    }
+
     Duration silence() {
         return SILENCE.multipliedBy(multiplier);
     }

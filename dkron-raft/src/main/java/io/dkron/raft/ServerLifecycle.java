@@ -16,6 +16,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,6 +42,7 @@ final class ServerLifecycle {
     private final MemberCallbacks callbacks;
     private final LogOpener logOpener;
     private final RunningMarker runningMarker;
+    private final SyncMarker syncMarker;
     private final GroupOperations operations;
     private final GroupRequestHandler requestHandler;
     private final String incarnation = UUID.randomUUID().toString();
@@ -48,6 +50,7 @@ final class ServerLifecycle {
     private final RestartPolicy restartPolicy = new RestartPolicy();
     private volatile Optional<JoinProcess> joining = Optional.empty();
     private Optional<Maintenance> maintenance = Optional.empty();
+    private volatile boolean removed;
     private volatile boolean closing;
     private volatile Thread thread;
     private boolean signalled;
@@ -63,6 +66,7 @@ final class ServerLifecycle {
         callbacks = new MemberCallbacks(serverState, appliedIndexes, fetcher, this::signal);
         logOpener = new LogOpener(parts, serverState, fetcher, this::waits);
         runningMarker = new RunningMarker(parts.settings().folder());
+        syncMarker = new SyncMarker(parts.settings().folder(), InstantSource.system(), System::nanoTime);
         operations = new GroupOperations(serverState, parts, calls);
         requestHandler = new GroupRequestHandler(
                 parts, serverState, appliedIndexes, () -> joining, operations, snapshots, incarnation);
@@ -85,6 +89,14 @@ final class ServerLifecycle {
 
     GroupRequestHandler requestHandler() {
         return requestHandler;
+    }
+
+    Duration copyAge() {
+        return serverState.isSoleMember() ? Duration.ZERO : syncMarker.age();
+    }
+
+    boolean removed() {
+        return removed;
     }
 
     void close() {
@@ -142,7 +154,25 @@ final class ServerLifecycle {
                 LOG.log(Level.DEBUG, "server is not in its group", e);
                 pause = RETRY_MILLIS;
             }
+            observeCopy();
             rest(pause);
+        }
+    }
+
+    /** Notes whether this server's copy is current, and whether it can still become so. */
+    private void observeCopy() {
+        Phase phase = serverState.membership().phase();
+        if (phase == Phase.GONE
+                || phase == Phase.VOID
+                || joining.filter(JoinProcess::isSuperseded).isPresent()) {
+            removed = true;
+        } else if (serverState.isSoleMember()) {
+            syncMarker.soleMember();
+        } else if (serverState.isInSync()) {
+            syncMarker.inSync();
+            removed = false;
+        } else if (phase == Phase.MEMBER) {
+            syncMarker.outOfSync();
         }
     }
 
@@ -167,11 +197,16 @@ final class ServerLifecycle {
 
     private void enter() throws Exception {
         prepare();
+        observeCopy(); // a server that is admitted at once still has its old copy
         RaftMembership membership = serverState.membership();
         // Kubernetes restarts a server that has left, which would then get a vote again just before its pod is deleted.
-        Path retired = parts.settings().folder().resolveSibling("retired");
-        if (membership.phase() != Phase.MEMBER && Files.exists(retired)) {
-            waits("this server is retired; to let it join again, delete " + retired);
+        Path marker = parts.settings().retiredFile();
+        boolean retired = membership.phase() != Phase.MEMBER && Files.exists(marker);
+        if (retired != parts.peers().self().attribute(Peer.RETIRED).isPresent()) {
+            parts.peers().update(peer -> peer.withRetired(retired));
+        }
+        if (retired) {
+            waits("this server is retired; to let it join again, delete " + marker);
             return;
         }
         LocalStore local = serverState.machine().orElseThrow().store();

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -238,6 +239,25 @@ final class ServerState implements ReplicatedStore.Group {
         return now.flatMap(m -> m.leader().flatMap(m::heard))
                 .map(Heartbeat.Heard::age)
                 .orElse(Duration.ofSeconds(Long.MAX_VALUE));
+    }
+
+    /** Whether this server is the only member, so that no commit can happen without it. */
+    boolean isSoleMember() {
+        RaftMembership known = membership();
+        return known.phase() == Phase.MEMBER && known.members().keySet().equals(Set.of(known.raftId()));
+    }
+
+    /** Whether this server leads a majority, or has applied all that the leader had at its latest heartbeat. */
+    boolean isInSync() {
+        if (silence().compareTo(parts.settings().silence()) > 0) {
+            return false;
+        }
+        return member.filter(now -> now.leads()
+                        || now.leader()
+                                .flatMap(now::heard)
+                                .filter(heard -> applied() >= heard.status().applied())
+                                .isPresent())
+                .isPresent();
     }
 
     Optional<String> trouble() {

@@ -7,7 +7,9 @@ import io.dkron.agent.rpc.proto.GroupFoundRequest;
 import io.dkron.core.testing.Claims;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -89,8 +91,33 @@ class MembershipTest extends SeveralServers {
         await().atMost(30, TimeUnit.SECONDS)
                 .until(() -> b.group().trouble().orElse("").contains("is retired"));
         voters(a, 1);
+        assertThat(b.group().removed()).isTrue();
+        assertThat(gossip.get("b").listed().alive()).isFalse();
         Files.delete(retired);
         voters(a, 2);
+        assertThat(gossip.get("b").listed().alive()).isTrue();
+        await().atMost(30, TimeUnit.SECONDS).until(() -> !b.group().removed());
+    }
+
+    @Test
+    void p54ACopyAgesOnlyWithoutALeader() throws Exception {
+        TestServer a = server("a").start();
+        TestServer b = server("b").joining().start();
+        voters(a, 2);
+        Path marker = a.data.resolve("raft/synced");
+        await().atMost(30, TimeUnit.SECONDS).until(() -> Files.exists(marker));
+        a.stop();
+        b.stop();
+        Files.setLastModifiedTime(marker, FileTime.from(Instant.now().minus(Duration.ofDays(2))));
+
+        a.start();
+        await().atMost(30, TimeUnit.SECONDS)
+                .until(() -> a.group().trouble().orElse("").endsWith("start this server with join"));
+        assertThat(a.group().copyAge()).isGreaterThan(Duration.ofDays(1));
+        assertThat(a.group().removed()).isFalse();
+
+        b.start();
+        await().atMost(30, TimeUnit.SECONDS).until(() -> a.group().copyAge().toHours() == 0);
     }
 
     @Test

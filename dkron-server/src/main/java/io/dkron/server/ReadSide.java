@@ -2,6 +2,7 @@ package io.dkron.server;
 
 import io.dkron.agent.gossip.Peers;
 import io.dkron.core.cluster.LeaderRecord;
+import io.dkron.core.config.Setting;
 import io.dkron.core.engine.ChainRunRepository;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.kind.RecordCache;
@@ -12,6 +13,7 @@ import io.dkron.server.access.AccessDirectory;
 import io.dkron.server.access.AccessFactory;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.access.CatchUpGate;
+import io.dkron.server.access.StaleAccountsRule;
 import io.dkron.server.audit.AuditFeed;
 import io.dkron.server.backup.CommitFeed;
 import io.dkron.server.cluster.Clusters;
@@ -145,7 +147,12 @@ record ReadSide(
     /** Accounts and secrets, to be changed on their way to the leader. */
     AccessService access(ServerParts parts, LeaderRoute leader, CatchUpGate gate) {
         SecretService secretService = new SecretService(secrets, model.jobs(), leader, InstantSource.system());
-        return AccessFactory.create(parts.settings(), accounts, gate, secretService, leader, parts.answers());
+        StaleAccountsRule staleness = new StaleAccountsRule(
+                parts.cluster()::removed,
+                parts.cluster()::copyAge,
+                parts.settings().duration(Setting.ACCOUNTS_MAX_AGE));
+        return AccessFactory.create(
+                parts.settings(), accounts, gate, staleness, secretService, leader, parts.answers());
     }
 
     /** What the leader computes plans and previews from. */

@@ -11,6 +11,7 @@ import io.dkron.server.cluster.ClusterPart;
 import io.dkron.server.leader.Election;
 import io.dkron.server.service.cluster.ClusterService.ForgetAnswer;
 import io.grpc.BindableService;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -33,6 +34,11 @@ final class SoleCluster implements ClusterPart, BatchListener {
     @Override
     public Election election() {
         return election;
+    }
+
+    @Override
+    public Duration copyAge() {
+        return Duration.ZERO;
     }
 
     @Override

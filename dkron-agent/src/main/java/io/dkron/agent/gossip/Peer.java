@@ -59,6 +59,8 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
     public static final String UNHEARD = "unheard";
     /** Attribute of a server of a recovered cluster: the cluster that its own came from (protocol P20). */
     public static final String PREDECESSOR = "predecessor";
+    /** Attribute of a server that has left for good, but was started again: it gets no runs. */
+    public static final String RETIRED = "retired";
 
     private static final String SERVER_TAG = "dkron_server";
     private static final Pattern BYTES = Pattern.compile("\\d{1,18}");
@@ -83,13 +85,18 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
         return member.status() != MemberStatus.LEFT || attributes.containsKey(STOPPED);
     }
 
+    /** The member as it is listed: a retired server counts as leaving while it runs. */
+    public Member listed() {
+        return member.alive() && attributes.containsKey(RETIRED) ? member.in(MemberStatus.LEAVING) : member;
+    }
+
     /**
      * The member with its executors, its heap, and the state that a leader has to know: {@code failed} also for one that was stopped, {@code none}
      * for one that was not heard of since this node started, {@code left} only for one that left for good.
      */
     public Member outlook() {
         Member known =
-                member.withExecutors(executors()).withJobsHeap(jobsHeap()).withTasks(attributes.containsKey(TASKS));
+                listed().withExecutors(executors()).withJobsHeap(jobsHeap()).withTasks(attributes.containsKey(TASKS));
         if (attributes.containsKey(UNHEARD)) {
             return known.in(MemberStatus.NONE);
         }
@@ -141,6 +148,12 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
 
     public Peer with(Member newMember) {
         return new Peer(newMember, starts, clusterId, attributes);
+    }
+
+    public Peer withRetired(boolean retired) {
+        Map<String, String> changed = new TreeMap<>(attributes);
+        changed.compute(RETIRED, (name, before) -> retired ? "yes" : null);
+        return with(changed);
     }
 
     public Peer inCluster(String id) {

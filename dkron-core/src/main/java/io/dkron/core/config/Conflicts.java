@@ -9,6 +9,7 @@ import io.dkron.core.template.Template;
 import io.dkron.core.text.WebAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ final class Conflicts {
         httpParts();
         httpAccess();
         httpUser();
+        accountsMaxAge();
         pathPrefix();
         OidcRules.check(settings, problems, this::origin);
         AuditRules.check(settings, problems, warnings, this::origin);
@@ -128,6 +130,14 @@ final class Conflicts {
                     "needs a password: set http-password-file");
         } else if (settings.httpUser().isEmpty() && (file || password)) {
             problems.add(origin(file ? Setting.HTTP_PASSWORD_FILE : Setting.PASSWORD), "needs http-user beside it");
+        }
+    }
+
+    /** A shorter limit would refuse callers during an ordinary election. */
+    private void accountsMaxAge() {
+        Duration limit = settings.duration(Setting.ACCOUNTS_MAX_AGE);
+        if (!limit.isZero() && limit.compareTo(Duration.ofSeconds(30)) < 0) {
+            problems.add(origin(Setting.ACCOUNTS_MAX_AGE), "must be at least 30s, or 0 for no limit");
         }
     }
 

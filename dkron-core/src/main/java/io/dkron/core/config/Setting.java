@@ -59,6 +59,11 @@ public enum Setting {
     HTTP_PORT("http-port", SettingType.INT, "", "port on a stock Open Liberty, instead of http-addr", 0, 65535),
     INSECURE("insecure", SettingType.BOOL, "false", "let other machines use the API without login"),
     REQUIRE_LOGIN("require-login", SettingType.BOOL, "false", "require a login, and let other machines use the API"),
+    ACCOUNTS_MAX_AGE(
+            "accounts-max-age",
+            SettingType.DURATION,
+            "1h",
+            "how long a server without contact to its cluster still admits stored accounts; at least 30s, 0 = no limit"),
     HTTP_CERT_FILE("http-cert-file", SettingType.PATH, "", "certificate for API and dashboard, with its chain; PEM"),
     HTTP_KEY_FILE("http-key-file", SettingType.PATH, "", "private key of http-cert-file; PEM"),
     DISABLE_HTTP_TLS(

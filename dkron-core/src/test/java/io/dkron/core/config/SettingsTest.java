@@ -95,6 +95,14 @@ class SettingsTest {
     }
 
     @Test
+    void theLimitOnTheAgeOfTheAccountsOutlastsAnElection() {
+        assertThat(problems(flags("accounts-max-age=29s")))
+                .containsExactly("--accounts-max-age must be at least 30s, or 0 for no limit");
+        assertThat(problems(flags("accounts-max-age=30s"))).isEmpty();
+        assertThat(problems(flags("accounts-max-age=0"))).isEmpty();
+    }
+
+    @Test
     void aLoginLetsOtherMachinesIn() {
         assertThat(problems(flags("http-addr=0.0.0.0:8080", "require-login=true", "server=true")))
                 .isEmpty();

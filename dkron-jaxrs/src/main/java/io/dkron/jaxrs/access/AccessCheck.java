@@ -136,9 +136,8 @@ public class AccessCheck implements ContainerRequestFilter {
         if (found instanceof Identification.Refused refused) {
             return ApiProblem.of(ProblemType.NO_GRANT, sentence(refused.reason()));
         }
-        if (found instanceof Identification.NotLoaded) {
-            return new NotLoadedException(
-                    "the accounts are not read from the store yet; if that lasts, /health/ready says why");
+        if (found instanceof Identification.NotLoaded unusable) {
+            return new NotLoadedException(unusable.reason());
         }
         if (found instanceof Identification.NotCaughtUp behind) {
             return behind.storeTrouble()

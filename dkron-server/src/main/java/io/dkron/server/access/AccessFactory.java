@@ -31,6 +31,7 @@ public final class AccessFactory {
             Settings settings,
             AccessDirectory directory,
             CatchUpGate gate,
+            StaleAccountsRule staleness,
             SecretService jobSecrets,
             LeaderRoute leader,
             Executor workers) {
@@ -41,7 +42,7 @@ public final class AccessFactory {
                 .map(name -> Authentication.fixedAdmin(name, password(settings), secrets));
         Optional<OidcLogin> company = OidcLoginFactory.create(settings, clock);
         Authentication authentication = new Authentication(
-                directory, gate, secrets, fixed, company, settings.mustLogIn(), clock, System::nanoTime);
+                directory, gate, staleness, secrets, fixed, company, settings.mustLogIn(), clock, System::nanoTime);
         return new AccessService(
                 directory, authentication, secrets, nodeKey(settings, secrets), jobSecrets, leader, clock, workers);
     }

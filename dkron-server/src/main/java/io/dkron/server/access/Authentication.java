@@ -26,6 +26,7 @@ public final class Authentication {
 
     private final AccessDirectory directory;
     private final CatchUpGate gate;
+    private final StaleAccountsRule staleness;
     private final Optional<Account> fixed;
     private final Optional<OidcLogin> company;
     private final boolean required;
@@ -42,6 +43,7 @@ public final class Authentication {
     Authentication(
             AccessDirectory directory,
             CatchUpGate gate,
+            StaleAccountsRule staleness,
             Secrets secrets,
             Optional<Account> fixed,
             Optional<OidcLogin> company,
@@ -50,6 +52,7 @@ public final class Authentication {
             LongSupplier nanoTime) {
         this.directory = directory;
         this.gate = gate;
+        this.staleness = staleness;
         this.fixed = fixed;
         this.company = company;
         this.required = required || fixed.isPresent() || company.isPresent();
@@ -84,17 +87,24 @@ public final class Authentication {
      * @param address where the request comes from
      */
     public Identification identify(Credentials credentials, String address) {
-        boolean loaded = directory.loaded();
-        if (!required()) {
-            return new Identification.Anybody();
-        } else if (!loaded && !required) {
-            return new Identification.NotLoaded();
+        Optional<String> unusable = whyAccountsAreUnusable();
+        if (unusable.isEmpty()) {
+            return required() ? check(credentials, address) : new Identification.Anybody();
+        } else if (!required) {
+            return new Identification.NotLoaded(unusable.get());
         }
         Identification found = check(credentials, address);
-        // A client that is told 401 gives up, although its token may be among those that are not read yet.
-        boolean undecided =
-                !loaded && found instanceof Identification.Unknown && !(credentials instanceof Credentials.None);
-        return undecided ? new Identification.NotLoaded() : found;
+        // A client that is told 401 gives up, although its token may be among those that this server lacks.
+        boolean undecided = found instanceof Identification.Unknown
+                ? !(credentials instanceof Credentials.None)
+                : verified(found).isPresent();
+        return undecided ? new Identification.NotLoaded(unusable.get()) : found;
+    }
+
+    private Optional<String> whyAccountsAreUnusable() {
+        return directory.loaded()
+                ? staleness.refusal(required())
+                : Optional.of("the accounts are not read from the store yet; if that lasts, /health/ready says why");
     }
 
     /** Whether a change is admitted without waiting for this server to catch up. */
@@ -150,12 +160,13 @@ public final class Authentication {
                 credentials instanceof Credentials.None ? LOG_IN : "the Authorization header cannot be read");
     }
 
-    /** Whether what was shown still gives the caller exactly what it had. */
+    /** Whether what was shown still gives the caller exactly what it had, by accounts that can still be trusted. */
     public boolean holds(Identification admitted) {
-        return holds(admitted, Caller::equals);
+        return holds(admitted, Caller::equals)
+                && (whyAccountsAreUnusable().isEmpty() || verified(admitted).isEmpty());
     }
 
-    /** Like {@link #holds}, but the caller may have gained grants. */
+    /** Whether a request that is under way may go on. Unlike with {@link #holds}, its caller may have gained grants. */
     public boolean stillAdmits(Identification admitted) {
         return holds(admitted, (before, now) -> now.grants().containsAll(before.grants()));
     }

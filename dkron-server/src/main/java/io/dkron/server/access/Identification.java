@@ -71,8 +71,12 @@ public sealed interface Identification {
         }
     }
 
-    /** The server has not read its accounts yet, so it cannot tell. */
-    record NotLoaded() implements Identification {}
+    /** The server has not read its accounts yet, or they are too old, so it cannot tell. @param reason for a person */
+    record NotLoaded(String reason) implements Identification {
+        public NotLoaded {
+            Objects.requireNonNull(reason, "reason");
+        }
+    }
 
     /**
      * The server has not caught up with a leader since its start, so its accounts may be out of date.

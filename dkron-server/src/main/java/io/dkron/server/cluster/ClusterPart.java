@@ -9,6 +9,7 @@ import io.dkron.server.leader.Election;
 import io.dkron.server.service.cluster.ClusterService.ForgetAnswer;
 import io.grpc.BindableService;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -46,6 +47,14 @@ public interface ClusterPart {
 
     /** Why this node is not part of the cluster yet; empty if it is. */
     Optional<String> trouble();
+
+    /** For how long this server's copy of the store may have missed commits. */
+    Duration copyAge();
+
+    /** Whether this server knows that it was removed from its cluster, and has not caught up as a new member since. */
+    default boolean removed() {
+        return false;
+    }
 
     /** Warnings about this node's data, for an operator; the node takes part nevertheless. */
     default List<String> notices() {

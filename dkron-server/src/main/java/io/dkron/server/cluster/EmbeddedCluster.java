@@ -10,6 +10,7 @@ import io.dkron.raft.RaftSettings;
 import io.dkron.server.leader.Election;
 import io.grpc.BindableService;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -85,6 +86,16 @@ public final class EmbeddedCluster extends GossipedCluster {
     @Override
     public Optional<RaftOperations> raft() {
         return Optional.of(group.operations());
+    }
+
+    @Override
+    public Duration copyAge() {
+        return group.copyAge();
+    }
+
+    @Override
+    public boolean removed() {
+        return group.removed();
     }
 
     @Override

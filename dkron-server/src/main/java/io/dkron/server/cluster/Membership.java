@@ -71,7 +71,7 @@ public final class Membership implements ClusterService.View {
 
     @Override
     public List<Member> members() {
-        return cluster.peers().all().stream().map(Peer::member).toList();
+        return cluster.peers().all().stream().map(Peer::listed).toList();
     }
 
     /** The members as the engine needs them, see {@link Peer#outlook}. */

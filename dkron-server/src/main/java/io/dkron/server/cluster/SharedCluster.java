@@ -12,6 +12,7 @@ import io.dkron.server.rpc.FeedService;
 import io.dkron.server.rpc.PeerChannels;
 import io.grpc.BindableService;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -65,6 +66,11 @@ public final class SharedCluster extends GossipedCluster {
     @Override
     public Election election() {
         return election;
+    }
+
+    @Override
+    public Duration copyAge() {
+        return election.copyAge();
     }
 
     @Override

@@ -89,11 +89,15 @@ public final class LeaseElection implements Election {
     private long reportedAt; // guarded by this, time of nanoTime
     private volatile Optional<String> trouble = Optional.of("the store was not asked yet");
     private volatile boolean stopped;
+    private volatile long inSyncAt; // time of nanoTime
+    /** The position that the previous read of the store gave, if it succeeded; only used by the loop. */
+    private long storedPosition = Long.MAX_VALUE;
 
     public LeaseElection(Parts parts) {
         this.parts = Objects.requireNonNull(parts, "parts");
         this.begun = parts.nanoTime().getAsLong();
         this.reportedAt = begun;
+        this.inSyncAt = begun;
         this.warnings = new RateLimitedLog(parts.nanoTime());
         this.watch = new Watch(SILENCE, parts.nonces()::mine, new GossipedServers(parts.peers()));
     }
@@ -219,13 +223,26 @@ public final class LeaseElection implements Election {
             seen = read();
         } catch (StoreException e) {
             troubled(String.valueOf(e.getMessage()));
+            storedPosition = Long.MAX_VALUE;
             synchronized (this) {
                 watch.blind(parts.nanoTime().getAsLong());
             }
             return;
         }
         seen.map(LeaderRecord::clusterId).ifPresent(this::belong);
-        decide(seen, parts.nanoTime().getAsLong());
+        long answered = parts.nanoTime().getAsLong();
+        // A busy leader is always a little ahead of its followers, so the previous answer counts too.
+        long position = seen.map(LeaderRecord::position).orElse(0L);
+        if (parts.copy().hasDelivered(Math.min(position, storedPosition))) {
+            inSyncAt = answered;
+        }
+        storedPosition = position;
+        decide(seen, answered);
+    }
+
+    /** The time since this server last had the commits that the store showed. */
+    public Duration copyAge() {
+        return Duration.ofNanos(parts.nanoTime().getAsLong() - inSyncAt);
     }
 
     /** Logs why this server cannot lead: its configuration may be wrong, and then it never will. */

@@ -43,9 +43,10 @@ public final class SharedCopy implements Store {
     /** The thread of the last commit, if that succeeded. It only reads for a takeover. */
     private volatile Optional<Thread> writer = Optional.empty();
 
+    /** The position of the last commit that the listener has, whoever made it; -1 before it has read the store. */
+    private volatile long delivered = -1;
+
     private boolean leads; // guarded by this: the listener has all commits of this server
-    private boolean loaded; // guarded by this
-    private long position; // guarded by this
 
     public SharedCopy(Store store, BatchListener listener, String leaderKey) {
         this.store = Objects.requireNonNull(store, "store");
@@ -130,8 +131,7 @@ public final class SharedCopy implements Store {
                 listener.replaced(at);
                 leads = true;
             }
-            position = at;
-            loaded = true;
+            delivered = at;
             return committed;
         } catch (RuntimeException e) {
             follow();
@@ -157,7 +157,7 @@ public final class SharedCopy implements Store {
         if (!leads) {
             return false;
         }
-        follower.begin(position);
+        follower.begin(delivered);
         followers.add(follower);
         return true;
     }
@@ -181,7 +181,12 @@ public final class SharedCopy implements Store {
             throw new StoreException("the store's answer is older than the leader's last commit");
         }
         listener.replaced(at);
-        loaded = true;
+        delivered = at;
+    }
+
+    /** Whether the listener has all commits up to this position. Never blocks. */
+    boolean hasDelivered(long position) {
+        return delivered >= position;
     }
 
     private long stored() {
@@ -194,6 +199,7 @@ public final class SharedCopy implements Store {
     public synchronized void told(long at, Batch batch, long version) {
         if (!leads) {
             listener.applied(at, batch, version);
+            delivered = at;
         }
     }
 
@@ -203,7 +209,7 @@ public final class SharedCopy implements Store {
      * @throws StoreException if it cannot be read; then nothing is changed
      */
     public synchronized void load() {
-        if (!leads && !loaded) {
+        if (!leads && delivered < 0) {
             begun(stored());
         }
     }

@@ -47,10 +47,14 @@ class AuthenticationTest {
     private long nanos;
     private Optional<String> storeTrouble = Optional.empty();
     private final CatchUpGate gate = new CatchUpGate(() -> storeTrouble);
+    private boolean removed;
+    private Duration copyAge = Duration.ZERO;
+    private StaleAccountsRule staleness = new StaleAccountsRule(() -> removed, () -> copyAge, Duration.ofHours(1));
     private final Authentication authentication = authentication(Optional.empty(), false);
 
     private Authentication authentication(Optional<Account> fixed, boolean required) {
-        return new Authentication(directory, gate, secrets, fixed, Optional.empty(), required, () -> now, () -> nanos);
+        return new Authentication(
+                directory, gate, staleness, secrets, fixed, Optional.empty(), required, () -> now, () -> nanos);
     }
 
     private Account account(Kind kind, String name, String secret, Optional<Instant> expires, List<Grant> grants) {
@@ -83,17 +87,62 @@ class AuthenticationTest {
     void nobodyIsAdmittedOrTurnedAwayBeforeTheAccountsAreRead() {
         AccessDirectory unread = new AccessDirectory(keys, store);
         Authentication open = new Authentication(
-                unread, gate, secrets, Optional.empty(), Optional.empty(), false, () -> now, () -> nanos);
+                unread, gate, staleness, secrets, Optional.empty(), Optional.empty(), false, () -> now, () -> nanos);
         Authentication closed = new Authentication(
-                unread, gate, secrets, Optional.of(anna()), Optional.empty(), true, () -> now, () -> nanos);
+                unread, gate, staleness, secrets, Optional.of(anna()), Optional.empty(), true, () -> now, () -> nanos);
         Credentials token = new Credentials.Token("dkron_stored", false);
-        assertThat(open.identify(new Credentials.None(), "a")).isEqualTo(new Identification.NotLoaded());
-        assertThat(closed.identify(token, "a")).isEqualTo(new Identification.NotLoaded());
+        assertThat(open.identify(new Credentials.None(), "a")).isInstanceOf(Identification.NotLoaded.class);
+        assertThat(closed.identify(token, "a")).isInstanceOf(Identification.NotLoaded.class);
         assertThat(closed.identify(new Credentials.None(), "a")).isInstanceOf(Identification.Unknown.class);
         assertThat(closed.identify(ANNA, "a")).as("the admin of the settings").isInstanceOf(Identification.Known.class);
         unread.replaced(0);
         assertThat(open.identify(new Credentials.None(), "a")).isEqualTo(new Identification.Anybody());
         assertThat(closed.identify(token, "a")).isInstanceOf(Identification.Unknown.class);
+    }
+
+    @Test
+    void p54AnOldCopyAdmitsNoStoredAccount() {
+        copyAge = Duration.ofDays(1);
+        assertThat(identify(new Credentials.None())).as("there are no accounts").isEqualTo(ANYBODY);
+        put(anna());
+        copyAge = Duration.ofHours(1);
+        Identification anna = identify(ANNA);
+        assertThat(anna).isInstanceOf(Identification.Known.class);
+
+        copyAge = copyAge.plusSeconds(1);
+
+        assertThat(identify(ANNA))
+                .isInstanceOfSatisfying(
+                        Identification.NotLoaded.class,
+                        refused -> assertThat(refused.reason()).contains("more than 1h", "accounts-max-age"));
+        assertThat(authentication(Optional.empty(), true).identify(ANNA, "a"))
+                .as("with require-login")
+                .isEqualTo(identify(ANNA));
+        assertThat(authentication.holds(anna)).as("an open stream").isFalse();
+        copyAge = Duration.ZERO;
+        assertThat(identify(ANNA)).isEqualTo(anna);
+    }
+
+    @Test
+    void p54ARemovedServerAdmitsOnlyThoseWhomItsSettingsIdentify() {
+        Authentication withAdmin = authentication(Optional.of(anna()), false);
+        removed = true;
+
+        assertThat(identify(new Credentials.None())).isInstanceOf(Identification.NotLoaded.class);
+        assertThat(authentication.holds(ANYBODY)).isFalse();
+        Identification admin = withAdmin.identify(ANNA, "a");
+        assertThat(admin).isInstanceOf(Identification.Known.class);
+        assertThat(withAdmin.holds(admin)).isTrue();
+        assertThat(withAdmin.identify(new Credentials.None(), "a")).isInstanceOf(Identification.Unknown.class);
+    }
+
+    @Test
+    void withoutALimitAnyCopyIsTrusted() {
+        put(anna());
+        staleness = new StaleAccountsRule(() -> true, () -> Duration.ofDays(400), Duration.ZERO);
+
+        assertThat(authentication(Optional.empty(), false).identify(ANNA, "a"))
+                .isInstanceOf(Identification.Known.class);
     }
 
     @Test
@@ -320,6 +369,7 @@ class AuthenticationTest {
             Authentication here = new Authentication(
                     directory,
                     gate,
+                    staleness,
                     secrets,
                     Optional.empty(),
                     OidcLoginFactory.create(settings, InstantSource.system()),

@@ -11,9 +11,11 @@ import io.dkron.core.engine.AccountChange;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.Keys;
 import io.dkron.core.store.MemoryStore;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class TokenUsesTest {
@@ -27,6 +29,7 @@ class TokenUsesTest {
     private final Authentication authentication = new Authentication(
             directory,
             new CatchUpGate(Optional::empty),
+            new StaleAccountsRule(() -> false, () -> Duration.ZERO, Duration.ZERO),
             new Secrets(),
             Optional.empty(),
             Optional.empty(),
@@ -38,6 +41,11 @@ class TokenUsesTest {
     private static Account account(Kind kind, String name, String secret, Optional<Account.Owner> owner) {
         List<Grant> grants = owner.isPresent() ? List.of() : List.of(new Grant(Role.READ, ""));
         return new Account(kind, name, grants, secret, HOUR, "", Optional.empty(), owner);
+    }
+
+    @BeforeEach
+    void readTheEmptyStore() {
+        directory.replaced(0);
     }
 
     private void put(Account account) {

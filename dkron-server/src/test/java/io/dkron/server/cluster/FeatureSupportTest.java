@@ -39,6 +39,16 @@ class FeatureSupportTest {
     }
 
     @Test
+    void theEngineSeesARetiredServerAsLeaving() {
+        Peer retired = peer("s1", true, MemberStatus.ALIVE, CURRENT).withRetired(true);
+        Peer down = peer("s2", true, MemberStatus.FAILED, CURRENT).withRetired(true);
+
+        assertThat(FeatureSupport.outlook(List.of(retired, down, retired.withRetired(false)), FeatureSet.NONE))
+                .extracting(Member::status)
+                .containsExactly(MemberStatus.LEAVING, MemberStatus.FAILED, MemberStatus.ALIVE);
+    }
+
+    @Test
     void olderServersAreNamedWhileTheyMayComeBack() {
         assertThat(without(
                         peer("stopped", true, MemberStatus.LEFT, Map.of(Peer.STOPPED, "yes")),

@@ -134,7 +134,13 @@ class SharedClusterTest {
                 .atMost(40, TimeUnit.SECONDS)
                 .until(() -> other.server.cluster().leads());
         other.save("meanwhile");
+        assertThat(first.cluster.copyAge())
+                .as("P54: it has been without the store for most of the silence")
+                .isGreaterThan(LeaseElection.BEAT);
         first.away = false;
+        nodes.forEach(node -> await(node.name + " to be current")
+                .atMost(40, TimeUnit.SECONDS)
+                .until(() -> node.cluster.copyAge().compareTo(LeaseElection.BEAT) < 0));
         await("the first to follow")
                 .atMost(20, TimeUnit.SECONDS)
                 .until(() -> !first.server.cluster().leads() && first.names().equals(List.of("meanwhile")));
@@ -293,6 +299,7 @@ class SharedClusterTest {
         private volatile boolean slowTakeovers;
         private boolean stopped;
         private Server server;
+        private SharedCluster cluster;
 
         private Node(String name) {
             this.name = name;
@@ -315,18 +322,18 @@ class SharedClusterTest {
                     Settings.from(key -> Optional.ofNullable(given.get(key))).orThrow();
             try {
                 Path data = Files.createDirectories(folder.resolve(name));
+                cluster = new SharedCluster(new SharedCluster.Parts(
+                        new Cut(),
+                        LAYOUT.keys().leader(),
+                        Nonces.open(
+                                data.resolve("leads"), () -> UUID.randomUUID().toString()),
+                        new GossipedCluster.Contact(GossipConfig.from(settings), clients, reason -> {}),
+                        task -> new Thread(task).start()));
                 server = new Server(new ServerParts(
                         settings,
                         new NodeData.Identity(name + "-id", System.nanoTime()),
                         "1.0.0",
-                        new SharedCluster(new SharedCluster.Parts(
-                                new Cut(),
-                                LAYOUT.keys().leader(),
-                                Nonces.open(
-                                        data.resolve("leads"),
-                                        () -> UUID.randomUUID().toString()),
-                                new GossipedCluster.Contact(GossipConfig.from(settings), clients, reason -> {}),
-                                task -> new Thread(task).start())),
+                        cluster,
                         new FakeAgent().serving(Claims.port(), workers),
                         (wanted, node, layout) ->
                                 Engines.leader(wanted, node, layout, new ScheduleTimetables(ZoneOffset.UTC)),

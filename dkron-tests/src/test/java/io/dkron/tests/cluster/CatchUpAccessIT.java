@@ -216,6 +216,73 @@ class CatchUpAccessIT {
     }
 
     @Test
+    void aServerWithoutALeaderAdmitsStoredAccountsOnlyForALimitedTime() throws Exception {
+        try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty(), "--accounts-max-age=30s")
+                .start()) {
+            Node leader = cluster.leader();
+            Node alone = cluster.followers().get(0);
+            Node other = cluster.followers().get(1);
+            String admin = adminLogin(leader);
+            send(alone, admin, "GET", "/v1/jobs?consistent", "");
+            leader.kill();
+            other.kill();
+
+            awaitRefusal(alone, admin, "accounts-max-age");
+
+            cluster.nodes().stream().filter(node -> !node.alive()).forEach(Node::launch);
+            cluster.nodes()
+                    .forEach(node -> Awaitility.await()
+                            .atMost(Duration.ofMinutes(4))
+                            .ignoreException(UncheckedIOException.class)
+                            .until(() -> jobs(node, admin).status() == 200));
+        }
+    }
+
+    @Test
+    void aRetiredServerAdmitsNoStoredAccountAndRunsNoJob() throws Exception {
+        try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty()).start()) {
+            Node leader = cluster.leader();
+            Node retired = cluster.followers().get(0);
+            String admin = adminLogin(leader);
+            send(retired, admin, "GET", "/v1/jobs?consistent", "");
+            Files.createFile(retired.data().resolve("retired"));
+            send(retired, admin, "POST", "/v1/leave", "");
+            Awaitility.await().atMost(Duration.ofMinutes(4)).until(() -> !retired.alive());
+
+            retired.launch();
+
+            awaitRefusal(retired, admin, "not a member of its cluster");
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(4))
+                    .until(() -> send(leader, admin, "GET", "/v1/members", "")
+                            .json()
+                            .findValuesAsText("statusText")
+                            .contains("leaving"));
+            Path ran = base.resolve("ran");
+            send(
+                    leader,
+                    admin,
+                    "POST",
+                    "/v1/jobs",
+                    Api.shell("everywhere", "@manually", "echo once >> " + ran).toString());
+            send(leader, admin, "POST", "/v1/jobs/everywhere/run?wait=2m", "");
+            assertThat(Files.readAllLines(ran)).hasSize(2);
+        }
+    }
+
+    private static Api.Answer jobs(Node server, String login) {
+        return server.api().send("GET", "/v1/jobs", new byte[0], "Authorization", login);
+    }
+
+    private static void awaitRefusal(Node server, String login, String reason) {
+        Api.Answer refused = Awaitility.await()
+                .atMost(Duration.ofMinutes(4))
+                .ignoreException(UncheckedIOException.class)
+                .until(() -> jobs(server, login), answer -> answer.text().contains(reason));
+        assertThat(refused.status()).isEqualTo(503);
+    }
+
+    @Test
     void anAccountMakesAServerLeaveOnlyWithTheLeadersConfirmation() throws Exception {
         try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty()).start()) {
             Node leader = cluster.leader();
