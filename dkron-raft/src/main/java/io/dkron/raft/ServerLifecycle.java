@@ -134,6 +134,7 @@ final class ServerLifecycle {
         while (!closing) {
             long pause = TURN_MILLIS;
             try {
+                observeCopy();
                 if (restartPolicy.due(System.nanoTime())) {
                     comeBack();
                 }
@@ -154,7 +155,6 @@ final class ServerLifecycle {
                 LOG.log(Level.DEBUG, "server is not in its group", e);
                 pause = RETRY_MILLIS;
             }
-            observeCopy();
             rest(pause);
         }
     }
