@@ -74,7 +74,10 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
                 !run.containsKey("restarts") || !Fields.list(run, "restarts").isEmpty();
         out.println(
                 Safe.text("chain run " + id + ": " + (state.equals("running") ? "still running" : state)) + omitted);
-        if (!state.equals("running") && !state.equals("success") && resumable) {
+        // A plain resume is refused then, and the step's own line says what to do.
+        boolean hasLostBranch =
+                jobs(run).stream().anyMatch(job -> Fields.text(job, "reason").equals("no-branch"));
+        if (!state.equals("running") && !state.equals("success") && resumable && !hasLostBranch) {
             out.println("  continue with: dkron chain resume " + Safe.text(id));
         }
     }

@@ -198,6 +198,16 @@ class PipelineCommandsTest extends CommandTest {
     }
 
     @Test
+    void aPlainResumeIsNotAdvisedForAStepThatLostItsBranch() {
+        String run = "{'state':'failed','jobs':[{'name':'load','state':'failed','reason':'%s'}]}";
+        answer("{}", run.formatted(""));
+        assertThat(dkron("chain", "resume", "c").ends(1).out()).contains("continue with: dkron chain resume c");
+
+        answer("{}", run.formatted("no-branch"));
+        assertThat(dkron("chain", "resume", "c").ends(1).out()).doesNotContain("continue with");
+    }
+
+    @Test
     void anOlderSuccessExcusesOnlyAnInstantThatLackedAJoin() {
         String backfill =
                 "{'id':'b','state':'finished','chain':true,'total':1,'succeeded':0,'failed':['t'],'made_up':['t']}";
