@@ -12,8 +12,6 @@ import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
-import io.dkron.core.problem.InvalidInputException;
-import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Validated;
 import java.time.Instant;
 import java.util.HashMap;
@@ -29,13 +27,12 @@ import java.util.stream.Stream;
 
 /**
  * Lists the undone work that a rerun must not leave out, with the values that it was needed for. The leader has no verdicts, so
- * the request brings this list (protocol P52). For one request. Its methods throw {@link InvalidInputException} if the list has no room
+ * the request brings this list (protocol P52). For one request. Its methods throw {@link GuardLimitException} if the list has no room
  * for the work that an edit has put at risk.
  */
 public final class BranchGuardBuilder {
     private final VerdictReader verdicts;
     private final PipelineEditRule edits;
-    private final Map<Verdict, Boolean> cutOff = new HashMap<>();
     private final Map<Verdict, Boolean> replaced = new HashMap<>();
     private final Map<Verdict, List<TestedValue>> retiredBelow = new HashMap<>();
     private final Map<Verdict, List<String>> tested = new HashMap<>();
@@ -125,7 +122,9 @@ public final class BranchGuardBuilder {
     private BranchGuard of(Stream<Verdict> work, BranchGuard earlier) {
         Map<JobName, Set<String>> needed = new LinkedHashMap<>();
         Map<JobName, Set<String>> unaffected = new LinkedHashMap<>();
-        for (Verdict undone : work.filter(verdict -> !verdict.state().isDone()).toList()) {
+        List<Verdict> undoneWork =
+                work.filter(verdict -> !verdict.state().isDone()).toList();
+        for (Verdict undone : undoneWork) {
             Set<Verdict> path = Lineage.reachable(List.of(undone), this::takenAbove);
             Optional<Set<String>> before = earlier.valuesOf(undone.job());
             if (isNeeded(undone, path, before.isPresent())) {
@@ -137,11 +136,7 @@ public final class BranchGuardBuilder {
             }
         }
         if (BranchGuard.of(needed).steps().size() < needed.size()) {
-            throw new InvalidInputException(List.of(new Problem(
-                    "",
-                    needed.size() + " undone steps were needed for a value that their when no longer lists. That is"
-                            + " more than a rerun can protect from being left out. List the old value again, beside"
-                            + " the new one, until this work is done.")));
+            throw new GuardLimitException(needed.size(), undoneWork.get(0).at());
         }
         needed.putAll(unaffected); // only a later edit can make a rerun leave these out
         return BranchGuard.of(needed);
@@ -214,7 +209,7 @@ public final class BranchGuardBuilder {
     }
 
     private boolean isCutOff(Verdict step) {
-        return cutOff.computeIfAbsent(step, any -> edits.cutOff(step).isPresent());
+        return edits.cutOff(step).isPresent();
     }
 
     private List<String> testedBy(Verdict step) {

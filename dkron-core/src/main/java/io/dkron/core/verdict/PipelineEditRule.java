@@ -48,12 +48,18 @@ final class PipelineEditRule {
     // Each branch of a fork asks about all its siblings.
     private final Map<Verdict, List<Verdict>> branchesByFork = new HashMap<>();
     private final Map<Verdict, Boolean> notTaken = new HashMap<>();
+    private final Map<Verdict, Optional<CutOff>> cutOffs = new HashMap<>();
+    private final Map<List<Verdict>, Optional<Verdict>> restartPoints = new HashMap<>();
 
     PipelineEditRule(VerdictReader verdicts) {
         this.verdicts = verdicts;
     }
 
     Optional<CutOff> cutOff(Verdict verdict) {
+        return cutOffs.computeIfAbsent(verdict, this::findCutOff);
+    }
+
+    private Optional<CutOff> findCutOff(Verdict verdict) {
         Job job = verdicts.jobOf(verdict);
         if (!job.definition().hasParents() || (verdict.state().isDone() && !verdict.isAdded())) {
             return Optional.empty();
@@ -218,8 +224,12 @@ final class PipelineEditRule {
 
     /** The job from which a resume can redo that work; empty if only a new run of the pipeline can. */
     Optional<Verdict> restartPoint(CutOff cut) {
+        return restartPoints.computeIfAbsent(cut.deadEnds(), this::findRestartPoint);
+    }
+
+    private Optional<Verdict> findRestartPoint(List<Verdict> deadEnds) {
         Set<Verdict> tried = new HashSet<>();
-        List<Verdict> points = cut.deadEnds();
+        List<Verdict> points = deadEnds;
         while (points.size() == 1 && tried.add(points.get(0))) {
             Verdict point = points.get(0);
             Job job = verdicts.jobOf(point);
@@ -403,15 +413,25 @@ final class PipelineEditRule {
                 && whyLeftOut(job.definition(), branch).isEmpty();
     }
 
-    /** A branch that was added since counts only with undone work below it, since a repair would not run it otherwise. */
     private boolean wasNotTaken(Verdict branch) {
-        return notTaken.computeIfAbsent(
-                branch,
-                any -> branch.isUntaken()
-                        || (branch.isAdded() && leadsToUndoneWork(branch))
-                        || (branch.state().needsRepair()
-                                && earlierConditions(branch)
-                                        .anyMatch(old -> whyLeftOut(old, branch).isPresent())));
+        return notTaken.computeIfAbsent(branch, this::isUntried);
+    }
+
+    /**
+     * A branch that has run for this input, or was due to, is no new one even if edits have closed and reopened it. One that was
+     * added since counts only with undone work below it, since a repair would not run it otherwise.
+     */
+    private boolean isUntried(Verdict branch) {
+        if (branch.isAdded() && leadsToUndoneWork(branch)) {
+            return true;
+        }
+        List<JobDefinition> earlier = earlierConditions(branch).toList();
+        boolean tookIt =
+                earlier.stream().anyMatch(old -> whyLeftOut(old, branch).isEmpty());
+        boolean hasRun = !branch.runs().isEmpty();
+        return branch.isUntaken()
+                ? !(hasRun && tookIt)
+                : branch.state().needsRepair() && !earlier.isEmpty() && !tookIt && !hasRun;
     }
 
     private boolean leadsToUndoneWork(Verdict added) {

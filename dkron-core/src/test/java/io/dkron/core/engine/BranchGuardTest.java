@@ -11,7 +11,7 @@ import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.JobName;
-import io.dkron.core.problem.InvalidInputException;
+import io.dkron.core.verdict.GuardLimitException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -102,8 +103,8 @@ class BranchGuardTest extends BranchFixture {
 
         assertThat(Rerun.values())
                 .allSatisfy(how -> assertThatThrownBy(() -> start(how))
-                        .isInstanceOf(InvalidInputException.class)
-                        .hasMessageStartingWith("100 undone steps"));
+                        .isInstanceOf(GuardLimitException.class)
+                        .hasMessageStartingWith("An edit has cut off 100 undone steps for 2026-03-02T02:00:00Z"));
 
         steps.forEach(step -> runs.save(step, "'needs':[{'job':'extract','when':{'mode':['all','everything']}}]"));
         assertThat(rerun(Rerun.RESUME, "all")).hasSize(100);
@@ -199,6 +200,31 @@ class BranchGuardTest extends BranchFixture {
         edit("left", when("everything"));
 
         assertThat(rerun(how, "all")).containsExactly("rates 03-02");
+        assertStaysUndone("left");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void p52ASiblingWhoseValueWasRenamedAndRestoredIsNoReplacement(boolean hadSucceeded, boolean rerunInBetween) {
+        branches();
+        runs.save("rates", when("all"));
+        chains.succeed("extract", Map.of("mode", "all"));
+        if (hadSucceeded) {
+            chains.succeed("rates");
+        } else {
+            chains.fail("rates", 1);
+        }
+        chains.fail("left", 1);
+        edit("left", when("everything"));
+        edit("rates", when("everything"));
+        if (rerunInBetween) {
+            assertThat(rerun(Rerun.RESUME, "all")).isEmpty();
+        }
+        edit("rates", when("all"));
+
+        assertThat(resumeRefusal(chains.newest())).isPresent();
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+        assertThat(rerun(Rerun.RESUME, "all")).containsExactly("rates 03-02");
         assertStaysUndone("left");
     }
 

@@ -4,6 +4,7 @@ import io.dkron.core.backup.BackupException;
 import io.dkron.core.json.ProblemJson;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.store.StoreException;
+import io.dkron.core.verdict.GuardLimitException;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.server.service.memory.BusyException;
 import io.dkron.server.service.model.NotLoadedException;
@@ -39,6 +40,9 @@ public final class Failures {
         }
         if (failure instanceof NotLoadedException || failure instanceof StoreException) {
             return ProblemAnswers.of(call, ProblemType.STORE_UNAVAILABLE, failure.getMessage());
+        }
+        if (failure instanceof GuardLimitException) {
+            return ProblemAnswers.of(call, ProblemType.NOT_RESUMABLE, failure.getMessage());
         }
         if (failure instanceof BackupException e) {
             return of(call, BackupProblems.of(e));

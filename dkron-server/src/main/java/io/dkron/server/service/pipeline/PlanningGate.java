@@ -16,9 +16,9 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Timetable;
 import io.dkron.core.kind.RecordCache;
-import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.verdict.BranchGuardBuilder;
+import io.dkron.core.verdict.GuardLimitException;
 import io.dkron.core.verdict.VerdictProvider;
 import io.dkron.server.service.route.LeaderRoute;
 import java.lang.System.Logger.Level;
@@ -108,8 +108,8 @@ public final class PlanningGate {
                         (any, failure) -> planning.compute(caller, (name, open) -> open == 1 ? null : open - 1))
                 .thenCompose(Function.identity())
                 .exceptionally(failure -> {
-                    if (failure.getCause() instanceof InvalidInputException refused) {
-                        return new Outcome.Invalid(refused.problems());
+                    if (failure.getCause() instanceof GuardLimitException refused) {
+                        return new Outcome.NotResumable(refused.getMessage());
                     }
                     LOG.log(Level.ERROR, "schedule not computed for a request", failure);
                     return new Outcome.Unavailable(
