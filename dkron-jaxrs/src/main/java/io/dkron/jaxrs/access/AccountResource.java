@@ -131,6 +131,9 @@ public class AccountResource {
     public CompletionStage<Response> logout(@Context HttpServletRequest http) {
         Call call = Call.of(http);
         CookieScope scope = CookieScope.of(http);
+        if (call.identification() instanceof Identification.NotLoaded undecided) {
+            throw AccessCheck.refusal(undecided); // the session may be valid, and would stay so
+        }
         if (!(call.identification() instanceof Identification.Known known)
                 || known.shown().kind() != Account.Kind.SESSION) {
             return CompletableFuture.completedStage(ended(call, scope, Optional.empty()));
