@@ -39,7 +39,6 @@ final class JoinProcess {
     private final GroupCalls calls;
     private final String incarnation;
     private RejoinCheck rejoinCheck = RejoinCheck.NONE;
-    private boolean superseded;
 
     JoinProcess(RaftSettings settings, RaftMembershipFile file, Peers peers, GroupCalls calls, String incarnation) {
         this.settings = Objects.requireNonNull(settings, "settings");
@@ -134,7 +133,6 @@ final class JoinProcess {
                         + " this data directory to join as a new server");
             }
             if (about.getPredecessor().equals(cluster)) {
-                superseded = true;
                 return Optional.of("cluster " + cluster + " was recovered as " + about.getCluster()
                         + "; empty the data directory to join it as a new server");
             }
@@ -147,11 +145,6 @@ final class JoinProcess {
             return Optional.of("this server was removed from the cluster, and joins as a new one");
         }
         return awaitMajority(membership, same);
-    }
-
-    /** Whether the cluster was found to have been recovered without this server. */
-    boolean isSuperseded() {
-        return superseded;
     }
 
     /** What the other members last said about this server. */

@@ -166,6 +166,14 @@ public final class RaftGroup implements AutoCloseable {
         return lifecycle.copyAge();
     }
 
+    /** Whether this server is the only member, because the others were removed or lost in a recovery. */
+    public boolean isLastMember() {
+        RaftMembership membership = serverState.membership();
+        return serverState.isSoleMember()
+                && (membership.predecessor().isPresent()
+                        || !membership.removed().isEmpty());
+    }
+
     /** Whether this server knows that it was removed, and has not caught up as a new member since. */
     public boolean removed() {
         return lifecycle.removed();

@@ -41,7 +41,12 @@ record RaftMembership(
         /** It is a member; its store and its log are valid. */
         MEMBER,
         /** It was removed, or left. */
-        GONE
+        GONE;
+
+        /** Whether the store has the data of a membership that has ended. */
+        boolean isOut() {
+            return this == VOID || this == GONE;
+        }
     }
 
     RaftMembership {

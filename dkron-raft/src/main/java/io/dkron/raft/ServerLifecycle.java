@@ -162,12 +162,11 @@ final class ServerLifecycle {
     /** Notes whether this server's copy is current, and whether it can still become so. */
     private void observeCopy() {
         Phase phase = serverState.membership().phase();
-        if (phase == Phase.GONE
-                || phase == Phase.VOID
-                || joining.filter(JoinProcess::isSuperseded).isPresent()) {
+        if (phase.isOut()) {
             removed = true;
         } else if (serverState.isSoleMember()) {
             syncMarker.soleMember();
+            removed = false;
         } else if (serverState.isInSync()) {
             syncMarker.inSync();
             removed = false;
@@ -197,7 +196,6 @@ final class ServerLifecycle {
 
     private void enter() throws Exception {
         prepare();
-        observeCopy(); // a server that is admitted at once still has its old copy
         RaftMembership membership = serverState.membership();
         // Kubernetes restarts a server that has left, which would then get a vote again just before its pod is deleted.
         Path marker = parts.settings().retiredFile();
@@ -239,6 +237,11 @@ final class ServerLifecycle {
 
     private void prepare() throws IOException {
         if (serverState.machine().isEmpty()) {
+            // Before the store opens, since its accounts admit callers from then on.
+            removed = !Recovery.isAsked(parts.settings())
+                    && RaftMembershipFile.peek(parts.settings().folder())
+                            .filter(known -> known.phase().isOut())
+                            .isPresent();
             StoreStateMachine opened = new StoreStateMachine(parts.store().get(), parts.listeners());
             serverState.machine(Optional.of(opened)); // listeners read the store as soon as they are told
             try {

@@ -26,6 +26,7 @@ class MembershipTest extends SeveralServers {
         TestServer a = server("a").start();
         await().atMost(20, TimeUnit.SECONDS).until(a::leads);
         committed(a.put("one", "1"));
+        assertThat(a.group().isLastMember()).as("it never had others").isFalse();
         TestServer b = server("b").joining().start();
         voters(a, 2);
         committed(a.put("two", "2"));
@@ -46,6 +47,7 @@ class MembershipTest extends SeveralServers {
         gossip.remove(other.name);
         voters(next, 1);
         committed(next.put("five", "5"));
+        assertThat(next.group().isLastMember()).isTrue();
     }
 
     @Test

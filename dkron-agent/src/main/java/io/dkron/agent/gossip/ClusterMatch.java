@@ -22,6 +22,13 @@ final class ClusterMatch {
         return follows(a, clusterOfA.get(), b) || follows(b, clusterOfB.get(), a);
     }
 
+    /** Whether this is a server of the cluster from which the other's was recovered. */
+    static boolean isSuperseded(Peer self, Peer other) {
+        return self.member().server()
+                && self.clusterId().isPresent()
+                && other.attribute(Peer.PREDECESSOR).equals(self.clusterId());
+    }
+
     private static boolean follows(Peer agent, String cluster, Peer other) {
         return !agent.member().server() && other.attribute(Peer.PREDECESSOR).equals(Optional.of(cluster));
     }

@@ -37,6 +37,9 @@ final class PacketHandler {
         if (context.participation().ended()) {
             return;
         }
+        if (ClusterMatch.isSuperseded(table.self().peer(), packet.sender().peer())) {
+            context.participation().superseded();
+        }
         if (packet.kind() == Kind.HELLO) {
             requests.hello(from, packet);
         } else if (packet.kind() == Kind.REFUSED) {

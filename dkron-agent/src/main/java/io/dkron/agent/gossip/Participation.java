@@ -21,6 +21,11 @@ final class Participation {
         ended = true;
     }
 
+    /** See {@link GossipHost#superseded}. */
+    void superseded() {
+        listeners.tell(host::superseded);
+    }
+
     /** This node cannot be a member: the host is told, once. */
     void fatal(String reason) {
         if (!ended) {

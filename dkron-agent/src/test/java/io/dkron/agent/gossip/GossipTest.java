@@ -323,6 +323,19 @@ class GossipTest {
     }
 
     @Test
+    void P20aLostServerLearnsThatItsClusterWasRecovered() {
+        Gossip recovered = nodes.node("recovered")
+                .server()
+                .cluster("new")
+                .attribute(Peer.PREDECESSOR, "old")
+                .start();
+        nodes.node("stranger").server().cluster("other").join(recovered).start();
+        nodes.node("lost").server().cluster("old").join(recovered).start();
+
+        soon().untilAsserted(() -> assertThat(nodes.superseded).containsOnly("lost"));
+    }
+
+    @Test
     void changesAreToldOnceAtTheBeginningAndAfterEachChange() throws Exception {
         Gossip a = nodes.node("a").start();
         AtomicInteger calls = new AtomicInteger();

@@ -23,6 +23,7 @@ final class Nodes implements AutoCloseable {
     private final List<Gossip> started = new ArrayList<>();
     final List<String> fatal = new CopyOnWriteArrayList<>();
     final List<String> reaped = new CopyOnWriteArrayList<>();
+    final List<String> superseded = new CopyOnWriteArrayList<>();
 
     /** A node that is yet to start. */
     final class Plan {
@@ -158,6 +159,11 @@ final class Nodes implements AutoCloseable {
                             @Override
                             public void fatal(String reason) {
                                 fatal.add(name + "/" + id + "/" + starts + ": " + reason);
+                            }
+
+                            @Override
+                            public void superseded() {
+                                superseded.add(name);
                             }
 
                             @Override

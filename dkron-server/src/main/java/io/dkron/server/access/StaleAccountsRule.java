@@ -25,13 +25,13 @@ public record StaleAccountsRule(BooleanSupplier removed, Supplier<Duration> age,
             return Optional.empty();
         }
         if (removed.getAsBoolean()) {
-            return Optional.of("this server is not a member of its cluster, so its accounts are out of date;"
+            return Optional.of("this server is not a member of its cluster, so its data are out of date;"
                     + " use another server, and see /health/ready on this one");
         }
         if (needsLogin && age.get().compareTo(maxAge) > 0) {
-            return Optional.of("this server has had no contact with its cluster for more than "
+            return Optional.of("this server has had no contact with a leader or its store for more than "
                     + GoDuration.format(maxAge) + " (" + Setting.ACCOUNTS_MAX_AGE.key()
-                    + "), so its accounts may be out of date; use another server, and see /health/ready on this one");
+                    + "), so its accounts may be out of date; /health/ready says why");
         }
         return Optional.empty();
     }

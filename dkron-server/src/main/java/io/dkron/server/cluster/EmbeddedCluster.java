@@ -11,9 +11,11 @@ import io.dkron.server.leader.Election;
 import io.grpc.BindableService;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
@@ -50,8 +52,12 @@ public final class EmbeddedCluster extends GossipedCluster {
         }
     }
 
+    /** Longer than a server that follows a leader needs to confirm that its copy is current. */
+    private static final Duration SYNC_MARGIN = Duration.ofSeconds(5);
+
     private final RaftGroup group;
     private final RaftElection election;
+    private volatile OptionalLong supersededAt = OptionalLong.empty(); // time of nanoTime
 
     public EmbeddedCluster(Parts parts) {
         super(parts.contact());
@@ -88,6 +94,12 @@ public final class EmbeddedCluster extends GossipedCluster {
         return Optional.of(group.operations());
     }
 
+    /** {@inheritDoc} The last server of a cluster works, although the ones in its {@code join} list are gone. */
+    @Override
+    public Optional<String> trouble() {
+        return super.trouble().filter(any -> !group.isLastMember());
+    }
+
     @Override
     public Duration copyAge() {
         return group.copyAge();
@@ -95,12 +107,28 @@ public final class EmbeddedCluster extends GossipedCluster {
 
     @Override
     public boolean removed() {
-        return group.removed();
+        return group.removed() || isSuperseded();
+    }
+
+    @Override
+    void onSuperseded() {
+        supersededAt = OptionalLong.of(System.nanoTime());
+    }
+
+    /** Only while this server has no leader: the recovery of a copy must not disturb a cluster that works. */
+    private boolean isSuperseded() {
+        OptionalLong told = supersededAt;
+        return told.isPresent()
+                && group.copyAge().compareTo(SYNC_MARGIN.plusNanos(System.nanoTime() - told.getAsLong())) > 0;
     }
 
     @Override
     public List<String> notices() {
-        return group.notices();
+        List<String> notices = new ArrayList<>(group.notices());
+        if (isSuperseded()) {
+            notices.add("the cluster was recovered without this server; empty its data directory to join as a new one");
+        }
+        return notices;
     }
 
     @Override

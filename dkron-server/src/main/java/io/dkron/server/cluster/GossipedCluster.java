@@ -85,6 +85,11 @@ public abstract class GossipedCluster implements ClusterPart, BatchListener {
             }
 
             @Override
+            public void superseded() {
+                onSuperseded();
+            }
+
+            @Override
             public boolean believes(Peer peer) {
                 return contact.clients().believes(peer);
             }
@@ -94,9 +99,12 @@ public abstract class GossipedCluster implements ClusterPart, BatchListener {
         peers.begin(started);
     }
 
+    /** See {@link GossipHost#superseded}. */
+    void onSuperseded() {}
+
     @Override
-    public final Optional<String> trouble() {
-        return gossip.filter(g -> !g.joined()).map(g -> "none of the nodes to join has answered yet");
+    public Optional<String> trouble() {
+        return gossip.filter(g -> !g.joined()).map(g -> "none of the nodes to join has admitted this one yet");
     }
 
     @Override

@@ -228,6 +228,11 @@ class CatchUpAccessIT {
             other.kill();
 
             awaitRefusal(alone, admin, "accounts-max-age");
+            assertThat(alone.api()
+                            .post("/v1/logout", "", "Authorization", admin)
+                            .status())
+                    .as("it cannot tell whether there is a session to end")
+                    .isEqualTo(503);
 
             cluster.nodes().stream().filter(node -> !node.alive()).forEach(Node::launch);
             cluster.nodes()
@@ -251,7 +256,9 @@ class CatchUpAccessIT {
 
             retired.launch();
 
-            awaitRefusal(retired, admin, "not a member of its cluster");
+            assertThat(awaitRefusal(retired, admin, "not a member of its cluster"))
+                    .as("while it starts")
+                    .doesNotContain(200);
             Awaitility.await()
                     .atMost(Duration.ofMinutes(4))
                     .until(() -> send(leader, admin, "GET", "/v1/members", "")
@@ -274,12 +281,42 @@ class CatchUpAccessIT {
         return server.api().send("GET", "/v1/jobs", new byte[0], "Authorization", login);
     }
 
-    private static void awaitRefusal(Node server, String login, String reason) {
-        Api.Answer refused = Awaitility.await()
+    /** @return the status of each answer until then */
+    private static List<Integer> awaitRefusal(Node server, String login, String reason) {
+        List<Integer> statuses = new ArrayList<>();
+        Awaitility.await()
                 .atMost(Duration.ofMinutes(4))
+                .pollInterval(Duration.ofMillis(10))
+                .pollInSameThread()
                 .ignoreException(UncheckedIOException.class)
-                .until(() -> jobs(server, login), answer -> answer.text().contains(reason));
-        assertThat(refused.status()).isEqualTo(503);
+                .until(() -> {
+                    Api.Answer answer = jobs(server, login);
+                    statuses.add(answer.status());
+                    return answer.text().contains(reason);
+                });
+        assertThat(statuses).endsWith(503);
+        return statuses;
+    }
+
+    @Test
+    void aLostServerThatReturnsAfterARecoveryAdmitsNoStoredAccount() throws Exception {
+        try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty()).start()) {
+            Node survivor = cluster.leader();
+            Node lost = cluster.followers().get(0);
+            String admin = adminLogin(survivor);
+            send(lost, admin, "GET", "/v1/jobs?consistent", "");
+            cluster.nodes().forEach(Node::kill);
+            Files.writeString(
+                    survivor.data().resolve("raft/peers.json"),
+                    "[{\"id\":\"%s\",\"address\":\"%s\"}]".formatted(survivor.name(), survivor.address()));
+            survivor.start();
+
+            lost.launch();
+
+            awaitRefusal(lost, admin, "not a member of its cluster");
+            assertThat(lost.api().get("/health/ready").text()).contains("empty its data directory");
+            send(survivor, admin, "GET", "/v1/jobs", "");
+        }
     }
 
     @Test
