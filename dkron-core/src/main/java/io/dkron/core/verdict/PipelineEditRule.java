@@ -158,7 +158,7 @@ final class PipelineEditRule {
                                 .last(why.parents().get(0))
                                 .stream()
                                 .flatMap(this::branchesAfter))
-                .anyMatch(branch -> (branch.isAdded() || wasNotTaken(branch)) && isOpen(branch));
+                .anyMatch(branch -> (branch.isAdded() ? !mayBeRenamed(branch) : wasNotTaken(branch)) && isOpen(branch));
     }
 
     /** Whether no present value contradicts its {@code when}, or one that it has had since this work began. A key may be missing. */
@@ -422,8 +422,8 @@ final class PipelineEditRule {
      * added since counts only with undone work below it, since a repair would not run it otherwise.
      */
     private boolean isUntried(Verdict branch) {
-        if (branch.isAdded() && leadsToUndoneWork(branch)) {
-            return true;
+        if (branch.isAdded()) {
+            return leadsToUndoneWork(branch) && !mayBeRenamed(branch);
         }
         List<JobDefinition> earlier = earlierConditions(branch).toList();
         boolean tookIt =
@@ -432,6 +432,17 @@ final class PipelineEditRule {
         return branch.isUntaken()
                 ? !(hasRun && tookIt)
                 : branch.state().needsRepair() && !earlier.isEmpty() && !tookIt && !hasRun;
+    }
+
+    /** Whether a step that ran after one of its parents was deleted since. */
+    private boolean mayBeRenamed(Verdict added) {
+        return verdicts.above(added).stream()
+                .anyMatch(parent -> parent.chainRun().flatMap(verdicts.index()::chainRun).stream()
+                        .flatMap(run -> verdicts.index().withSteps(run).steps().values().stream())
+                        .filter(step ->
+                                step.run().isPresent() && find(step.job()).isEmpty())
+                        .flatMap(step -> step.needs().stream())
+                        .anyMatch(need -> need.job().equals(parent.job())));
     }
 
     private boolean leadsToUndoneWork(Verdict added) {

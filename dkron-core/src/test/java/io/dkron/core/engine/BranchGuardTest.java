@@ -228,6 +228,27 @@ class BranchGuardTest extends BranchFixture {
         assertStaysUndone("left");
     }
 
+    @ParameterizedTest
+    @CsvSource({"RESUME, false", "RESUME, true", "NEW_RUN, true", "BACKFILL, false", "BACKFILL, true"})
+    void p52ARenamedSiblingIsNoReplacement(Rerun how, boolean joined) {
+        String needs = "'needs':[{'job':'left','optional':true},{'job':'%s','optional':true}]";
+        branches();
+        runs.save("rates", when("all"));
+        runs.save("join", needs.formatted(joined ? "rates" : "right"));
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.succeed("rates");
+        chains.fail("left", 1);
+        edit("left", when("everything"));
+        edit("prices", when("all"));
+        edit("join", needs.formatted(joined ? "prices" : "right"));
+        bench.delete("rates", false);
+
+        for (int i = 0; i < 2; i++) {
+            assertThat(rerun(how, "all")).containsExactly("prices 03-02");
+            assertThat(verdict("left")).isEqualTo("failed no-branch");
+        }
+    }
+
     @Test
     void aStepThatLackedAKeyWasNotKnownToBeNeeded() {
         runs.save("extract", daily(2));
