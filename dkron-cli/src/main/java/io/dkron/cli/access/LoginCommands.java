@@ -100,10 +100,10 @@ public final class LoginCommands {
         @Override
         int run(ApiClient api, SavedLogins logins) throws IOException {
             Optional<String> cookie = logins.cookie(api.endpoint().base());
-            logins.remove(api.endpoint().base());
             if (cookie.isPresent()) {
                 client(api, cookie).ask(Call.post("/v1/logout"));
             }
+            logins.remove(api.endpoint().base()); // only now, so that a logout that has failed can be repeated
             out().println((cookie.isPresent() ? "logged out of " : "not logged in to ") + api.endpoint());
             return OK;
         }

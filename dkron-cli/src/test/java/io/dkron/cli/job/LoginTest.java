@@ -29,6 +29,10 @@ class LoginTest extends CommandTest {
         dkron("job", "list").ends(0);
         assertThat(server.header("Cookie")).contains("dkron_session=abc");
 
+        server.refuseNext(403, "forbidden", "No.");
+        dkron("logout").ends(1);
+        assertThat(logins).as("the session is still open").content().contains("abc");
+
         server.answerNext(204, "application/json", "");
         dkron("logout").ends(0);
         assertThat(server.asked()).contains("POST /v1/login", "POST /v1/logout");
