@@ -10,6 +10,7 @@ import io.dkron.agent.rpc.proto.GroupFoundResponse;
 import io.dkron.agent.rpc.proto.GroupServer;
 import io.dkron.raft.RaftMembership.Phase;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds out which cluster a server belongs to, and whether it may take part, before it opens the channel (protocol
@@ -51,13 +53,14 @@ final class JoinProcess {
     /**
      * Takes all steps that are possible now.
      *
+     * @param successor see {@link ServerState#successor()}
      * @return what the server waits for; empty once it may open the channel
      */
-    Optional<String> proceed() {
+    Optional<String> proceed(Optional<Peer> successor) throws IOException {
         RaftMembership membership = file.membership();
         rejoinCheck = RejoinCheck.NONE; // a new server has nothing to check
         if (membership.phase() == Phase.MEMBER) {
-            return checkMembership(membership);
+            return checkMembership(membership, successor);
         }
         Map<Peer, GroupAboutResponse> others = others();
         List<String> clusters = others.values().stream()
@@ -76,7 +79,7 @@ final class JoinProcess {
             return requestAdmission(others);
         }
         if (membership.phase() != Phase.FRESH || settings.expect() == 0) {
-            return Optional.of(NO_CLUSTER);
+            return Optional.of(NO_CLUSTER + (settings.joins() ? "" : "; start this server with join"));
         }
         return settings.expect() == 1 ? createAlone(membership) : createTogether(others);
     }
@@ -117,7 +120,7 @@ final class JoinProcess {
      * Asks the others whether this server is still a member, and waits until a majority of the newest member list is
      * there.
      */
-    private Optional<String> checkMembership(RaftMembership membership) {
+    private Optional<String> checkMembership(RaftMembership membership, Optional<Peer> successor) throws IOException {
         String own = membership.raftId();
         if (membership.members().size() == 1 && membership.members().containsKey(own)) {
             return Optional.empty();
@@ -132,10 +135,6 @@ final class JoinProcess {
                         + ", so one data directory is a copy of the other; stop one of the servers, or empty"
                         + " this data directory to join as a new server");
             }
-            if (about.getPredecessor().equals(cluster)) {
-                return Optional.of("cluster " + cluster + " was recovered as " + about.getCluster()
-                        + "; empty the data directory to join it as a new server");
-            }
         }
         List<GroupAboutResponse> same = all.values().stream()
                 .filter(about -> about.getCluster().equals(cluster))
@@ -143,6 +142,14 @@ final class JoinProcess {
         if (same.stream().anyMatch(about -> about.getRemovedList().contains(own))) {
             file.change(now -> now.in(Phase.GONE));
             return Optional.of("this server was removed from the cluster, and joins as a new one");
+        }
+        // A cluster that still has a leader was not lost, so what was recovered is a copy.
+        boolean recovered = same.stream().allMatch(about -> about.getLeader().isEmpty())
+                && Stream.concat(all.values().stream(), successor.flatMap(peer -> calls.about(peer, own)).stream())
+                        .anyMatch(about -> about.getPredecessor().equals(cluster));
+        if (recovered) {
+            new SupersededMarker(settings.folder()).write(cluster);
+            return Optional.of("cluster " + cluster + " was recovered without this server");
         }
         return awaitMajority(membership, same);
     }

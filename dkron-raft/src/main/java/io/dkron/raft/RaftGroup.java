@@ -99,11 +99,17 @@ public final class RaftGroup implements AutoCloseable {
      * Adds the cluster of this node's data to what gossip first tells about it. Without that, any cluster would admit
      * the node until its store is open. Likewise, a retired server would get runs until then.
      *
-     * @throws IOException if a file is damaged; the message names it
+     * @throws IOException if a file is damaged, or the cluster was recovered without this server; the message names the file
      */
     public Peer introduced(Peer self) throws IOException {
         Optional<RaftMembership> known =
                 Recovery.isAsked(settings) ? Optional.empty() : RaftMembershipFile.peek(settings.folder());
+        if (known.isPresent()) {
+            Optional<String> refusal = new SupersededMarker(settings.folder()).refusal(known.get());
+            if (refusal.isPresent()) {
+                throw new IOException(refusal.get());
+            }
+        }
         Optional<RaftMembership> member = known.filter(membership -> membership.phase() == RaftMembership.Phase.MEMBER);
         return member.flatMap(RaftMembership::cluster)
                 .map(self::inCluster)
@@ -164,6 +170,11 @@ public final class RaftGroup implements AutoCloseable {
     /** For how long this server's copy may have missed commits; the time before its start counts too. */
     public Duration copyAge() {
         return lifecycle.copyAge();
+    }
+
+    /** That node claims that its cluster was recovered from this one. It is asked before this server rejoins. */
+    public void heardOfRecovery(Peer by) {
+        serverState.successor(by);
     }
 
     /** Whether this server is the only member, because the others were removed or lost in a recovery. */

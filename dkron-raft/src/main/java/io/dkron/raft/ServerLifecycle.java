@@ -197,6 +197,13 @@ final class ServerLifecycle {
     private void enter() throws Exception {
         prepare();
         RaftMembership membership = serverState.membership();
+        Optional<String> superseded = new SupersededMarker(parts.settings().folder()).refusal(membership);
+        if (superseded.isPresent()) { // it ends, since agents could otherwise follow it back into the old cluster
+            removed = true;
+            serverState.stops(superseded.get());
+            parts.fatal().accept(superseded.get());
+            return;
+        }
         // Kubernetes restarts a server that has left, which would then get a vote again just before its pod is deleted.
         Path marker = parts.settings().retiredFile();
         boolean retired = membership.phase() != Phase.MEMBER && Files.exists(marker);
@@ -223,7 +230,7 @@ final class ServerLifecycle {
                     .orElse(fresh);
             joining.orElseThrow().begin(cluster, local.applied());
         }
-        Optional<String> missing = joining.orElseThrow().proceed();
+        Optional<String> missing = joining.orElseThrow().proceed(serverState.successor());
         if (membership.phase() == Phase.MEMBER && serverState.membership().phase() == Phase.GONE) {
             logOpener.beginAnew(serverState.file().orElseThrow()); // it was removed while it was down
             tellGossip(parts.settings().port());

@@ -43,6 +43,7 @@ final class ServerState implements ReplicatedStore.Group {
     /** Whether the copy can be read although this server takes no part. */
     private volatile boolean readable = true;
 
+    private volatile Optional<Peer> successor = Optional.empty();
     private volatile boolean quiet;
     private volatile long ledSince = System.nanoTime();
 
@@ -93,6 +94,15 @@ final class ServerState implements ReplicatedStore.Group {
 
     Optional<String> raftId() {
         return file.map(f -> f.membership().raftId());
+    }
+
+    /** A node outside of gossip that claims to belong to a cluster that was recovered from this one. */
+    Optional<Peer> successor() {
+        return successor;
+    }
+
+    void successor(Peer claiming) {
+        successor = Optional.of(claiming);
     }
 
     /** The node with that Raft id, if gossip knows it. */

@@ -100,6 +100,15 @@ class OtherDisksTest extends SeveralServers {
         servers.get(1).start();
         await().atMost(20, TimeUnit.SECONDS)
                 .until(() -> servers.get(1).group().trouble().orElse("").contains("was recovered as"));
+        await().atMost(20, TimeUnit.SECONDS)
+                .until(() -> servers.get(1).told.stream().anyMatch(text -> text.startsWith("fatal")));
+
+        a.stop();
+        servers.get(1).stop();
+        servers.get(1).start();
+        await("it to remember the recovery")
+                .atMost(20, TimeUnit.SECONDS)
+                .until(() -> servers.get(1).group().trouble().orElse("").contains("was recovered as"));
     }
 
     @Test

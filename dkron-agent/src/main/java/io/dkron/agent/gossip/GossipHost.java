@@ -16,8 +16,8 @@ public interface GossipHost {
      */
     void reaped(Peer peer);
 
-    /** A node said that its cluster was recovered from the one of this server (protocol P20). Nothing has proved that. */
-    default void superseded() {}
+    /** That node said that its cluster was recovered from the one of this server (protocol P20). Nothing has proved that. */
+    default void superseded(Peer by) {}
 
     /**
      * Whether a member can be the server that it says it is. If not, it is shown as an agent, and its claim to lead does not

@@ -10,9 +10,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -120,17 +122,25 @@ final class MemberTable {
     /** This node's cluster or, if it has none yet, that of the members it knows. */
     Optional<String> cluster() {
         if (!clusterKnown) {
-            learnedCluster = self.peer()
-                    .clusterId()
-                    .or(() -> others().stream()
-                            .filter(e -> e.peer().clusterId().isPresent())
-                            .min(Comparator.comparing((MemberRecord e) ->
-                                            !e.peer().member().server())
-                                    .thenComparing(MemberRecord::id))
-                            .flatMap(e -> e.peer().clusterId()));
+            learnedCluster = self.peer().clusterId().or(this::clusterOfOthers);
             clusterKnown = true;
         }
         return learnedCluster;
+    }
+
+    /** An agent can know servers of a recovered cluster and of the one before it, and belongs to the recovered one. */
+    private Optional<String> clusterOfOthers() {
+        Set<String> superseded = others().stream()
+                .flatMap(e -> e.peer().attribute(Peer.PREDECESSOR).stream())
+                .collect(Collectors.toSet());
+        return others().stream()
+                .filter(e -> e.peer()
+                        .clusterId()
+                        .filter(id -> !superseded.contains(id))
+                        .isPresent())
+                .min(Comparator.comparing((MemberRecord e) -> !e.peer().member().server())
+                        .thenComparing(MemberRecord::id))
+                .flatMap(e -> e.peer().clusterId());
     }
 
     /** The claim of the highest term among the present that are believed. */

@@ -38,7 +38,7 @@ final class PacketHandler {
             return;
         }
         if (ClusterMatch.isSuperseded(table.self().peer(), packet.sender().peer())) {
-            context.participation().superseded();
+            context.participation().superseded(packet.sender().peer());
         }
         if (packet.kind() == Kind.HELLO) {
             requests.hello(from, packet);

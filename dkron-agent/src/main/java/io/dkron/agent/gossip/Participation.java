@@ -22,8 +22,8 @@ final class Participation {
     }
 
     /** See {@link GossipHost#superseded}. */
-    void superseded() {
-        listeners.tell(host::superseded);
+    void superseded(Peer by) {
+        listeners.tell(() -> host.superseded(by));
     }
 
     /** This node cannot be a member: the host is told, once. */

@@ -323,6 +323,22 @@ class GossipTest {
     }
 
     @Test
+    void P20anAgentThatHasMetALostServerStillFollowsTheRecoveredCluster() {
+        Gossip agent = nodes.node("agent").start();
+        nodes.node("a-lost").server().cluster("old").join(agent).start();
+        soon().untilAsserted(() -> assertThat(agent.cluster()).contains("old"));
+
+        nodes.node("z-recovered")
+                .server()
+                .cluster("new")
+                .attribute(Peer.PREDECESSOR, "old")
+                .join(agent)
+                .start();
+
+        soon().untilAsserted(() -> assertThat(agent.cluster()).contains("new"));
+    }
+
+    @Test
     void P20aLostServerLearnsThatItsClusterWasRecovered() {
         Gossip recovered = nodes.node("recovered")
                 .server()

@@ -162,7 +162,7 @@ final class Nodes implements AutoCloseable {
                             }
 
                             @Override
-                            public void superseded() {
+                            public void superseded(Peer by) {
                                 superseded.add(name);
                             }
 

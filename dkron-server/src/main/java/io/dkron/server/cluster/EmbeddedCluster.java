@@ -55,6 +55,8 @@ public final class EmbeddedCluster extends GossipedCluster {
     /** Longer than a server that follows a leader needs to confirm that its copy is current. */
     private static final Duration SYNC_MARGIN = Duration.ofSeconds(5);
 
+    private static final Duration NOTICE_FOR = Duration.ofHours(1);
+
     private final RaftGroup group;
     private final RaftElection election;
     private volatile OptionalLong supersededAt = OptionalLong.empty(); // time of nanoTime
@@ -111,7 +113,8 @@ public final class EmbeddedCluster extends GossipedCluster {
     }
 
     @Override
-    void onSuperseded() {
+    void onSuperseded(Peer by) {
+        group.heardOfRecovery(by);
         supersededAt = OptionalLong.of(System.nanoTime());
     }
 
@@ -127,6 +130,9 @@ public final class EmbeddedCluster extends GossipedCluster {
         List<String> notices = new ArrayList<>(group.notices());
         if (isSuperseded()) {
             notices.add("the cluster was recovered without this server; empty its data directory to join as a new one");
+        } else if (supersededAt.isPresent() && System.nanoTime() - supersededAt.getAsLong() < NOTICE_FOR.toNanos()) {
+            notices.add("a cluster that was recovered from this one is running too, so jobs may run twice; unless that"
+                    + " is a copy, stop the servers of this one and empty their data directories");
         }
         return notices;
     }

@@ -85,8 +85,8 @@ public abstract class GossipedCluster implements ClusterPart, BatchListener {
             }
 
             @Override
-            public void superseded() {
-                onSuperseded();
+            public void superseded(Peer by) {
+                onSuperseded(by);
             }
 
             @Override
@@ -100,7 +100,7 @@ public abstract class GossipedCluster implements ClusterPart, BatchListener {
     }
 
     /** See {@link GossipHost#superseded}. */
-    void onSuperseded() {}
+    void onSuperseded(Peer by) {}
 
     @Override
     public Optional<String> trouble() {

@@ -299,23 +299,29 @@ class CatchUpAccessIT {
     }
 
     @Test
-    void aLostServerThatReturnsAfterARecoveryAdmitsNoStoredAccount() throws Exception {
+    void lostServersThatReturnAfterARecoveryExitAndStayOff() throws Exception {
         try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty()).start()) {
             Node survivor = cluster.leader();
-            Node lost = cluster.followers().get(0);
+            List<Node> lost = cluster.followers();
             String admin = adminLogin(survivor);
-            send(lost, admin, "GET", "/v1/jobs?consistent", "");
             cluster.nodes().forEach(Node::kill);
             Files.writeString(
                     survivor.data().resolve("raft/peers.json"),
                     "[{\"id\":\"%s\",\"address\":\"%s\"}]".formatted(survivor.name(), survivor.address()));
             survivor.start();
 
-            lost.launch();
+            lost.forEach(Node::launch);
 
-            awaitRefusal(lost, admin, "not a member of its cluster");
-            assertThat(lost.api().get("/health/ready").text()).contains("empty its data directory");
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(4))
+                    .until(() -> lost.stream().noneMatch(Node::alive));
             send(survivor, admin, "GET", "/v1/jobs", "");
+            survivor.terminate();
+            lost.forEach(Node::launch);
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(4))
+                    .until(() -> lost.stream().noneMatch(Node::alive));
+            lost.forEach(node -> assertThat(node.console()).content().contains("was recovered as a new one"));
         }
     }
 
