@@ -121,9 +121,10 @@ final class GroupRequestHandler implements GroupService.Host {
 
     @Override
     public Snapshot snapshot(String cluster) throws IOException {
+        // Not only once it is ready: a new leader may need the asking server to commit its first entry.
         RaftMember now = serverState
                 .member()
-                .filter(RaftMember::ready)
+                .filter(RaftMember::leads)
                 .orElseThrow(() -> new IOException("this server does not lead"));
         if (!serverState.clusterId().filter(cluster::equals).isPresent()) {
             throw new IOException(
