@@ -89,11 +89,11 @@ final class Recovery {
             log.commitIndex(last);
             if (last > 0) {
                 machine.store().sync();
-                log.reference(new SnapshotReference(
-                        last,
-                        Math.max(0, log.termOf(last)),
-                        List.copyOf(members.keySet()),
-                        Long.toHexString(machine.position().hash())));
+                long term = Math.max(0, log.termOf(last));
+                String hash = Long.toHexString(machine.position().hash());
+                log.reference(new SnapshotReference(last, term, List.copyOf(members.keySet()), hash));
+                // A server that replayed the old entries would add the lost members again, so it must get a snapshot.
+                log.reinitializeTo(last, new LogEntry(term, null));
             }
             file.change(membership -> membership.recovered(cluster, last, members));
         }
