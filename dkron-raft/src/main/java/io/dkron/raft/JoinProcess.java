@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -143,15 +144,34 @@ final class JoinProcess {
             file.change(now -> now.in(Phase.GONE));
             return Optional.of("this server was removed from the cluster, and joins as a new one");
         }
-        // A cluster that still has a leader was not lost, so what was recovered is a copy.
-        boolean recovered = same.stream().allMatch(about -> about.getLeader().isEmpty())
-                && Stream.concat(all.values().stream(), successor.flatMap(peer -> calls.about(peer, own)).stream())
-                        .anyMatch(about -> about.getPredecessor().equals(cluster));
-        if (recovered) {
-            new SupersededMarker(settings.folder()).write(cluster);
-            return Optional.of("cluster " + cluster + " was recovered without this server");
+        if (noteRecovery(all.values(), successor)) {
+            return Optional.of("cluster " + cluster + " was recovered as a new one");
         }
         return awaitMajority(membership, same);
+    }
+
+    /** Asks the node that claims to have recovered this server's cluster, and writes the {@link SupersededMarker} if that is so. */
+    void checkRecovery(Peer successor) throws IOException {
+        noteRecovery(others().values(), Optional.of(successor));
+    }
+
+    private boolean noteRecovery(Collection<GroupAboutResponse> others, Optional<Peer> successor) throws IOException {
+        String own = file.membership().raftId();
+        String cluster = file.membership().cluster().orElseThrow();
+        if (others.stream()
+                .anyMatch(about ->
+                        about.getCluster().equals(cluster) && !about.getLeader().isEmpty())) {
+            return false; // a cluster that still has a leader was not lost, so what was recovered is a copy
+        }
+        Optional<GroupAboutResponse> recovered = Stream.concat(
+                        others.stream(), successor.flatMap(peer -> calls.about(peer, own)).stream())
+                .filter(about -> about.getPredecessor().equals(cluster))
+                .findFirst();
+        if (recovered.isPresent()) {
+            boolean isExpected = members(recovered.get().getMembersList()).containsKey(own);
+            new SupersededMarker(settings.folder()).write(cluster, isExpected);
+        }
+        return recovered.isPresent();
     }
 
     /** What the other members last said about this server. */
@@ -213,8 +233,12 @@ final class JoinProcess {
         if (!answer.getAdmitted()) {
             return Optional.of("not admitted: " + answer.getRefusal());
         }
-        file.change(membership -> membership.in(
-                Phase.MEMBER, answer.getCluster(), answer.getMembersIndex(), members(answer.getMembersList())));
+        // Lost servers must learn of a recovery also after its survivors were replaced.
+        Optional<String> predecessor =
+                Optional.of(others.get(leader.get()).getPredecessor()).filter(id -> !id.isEmpty());
+        file.change(membership -> membership
+                .in(Phase.MEMBER, answer.getCluster(), answer.getMembersIndex(), members(answer.getMembersList()))
+                .after(predecessor));
         LOG.log(
                 Level.INFO,
                 "server admitted cluster={0} server={1} by={2}",

@@ -172,7 +172,7 @@ public final class RaftGroup implements AutoCloseable {
         return lifecycle.copyAge();
     }
 
-    /** That node claims that its cluster was recovered from this one. It is asked before this server rejoins. */
+    /** That node claims that its cluster was recovered from this one. It is asked while this server has no leader. */
     public void heardOfRecovery(Peer by) {
         serverState.successor(by);
     }

@@ -90,6 +90,11 @@ record RaftMembership(
                 proposes);
     }
 
+    /** @param oldCluster the one from which its cluster was recovered, if any */
+    RaftMembership after(Optional<String> oldCluster) {
+        return new RaftMembership(raftId, phase, cluster, oldCluster, index, members, removed, promised, proposes);
+    }
+
     /** Replaces the members as of that log entry. Removed ones can never come back. */
     RaftMembership with(long newIndex, SortedMap<String, String> newMembers) {
         SortedSet<String> gone = new TreeSet<>(removed);

@@ -33,6 +33,8 @@ final class ServerLifecycle {
     private static final Logger LOG = System.getLogger(ServerLifecycle.class.getName());
     private static final long TURN_MILLIS = 500;
     private static final long RETRY_MILLIS = 1000;
+    /** Longer than an election, during which the recovery of a copy must not end this server. */
+    private static final Duration LEADER_LOST_AFTER = Duration.ofSeconds(15);
 
     private final Parts parts;
     private final LeadershipNotifier notifier;
@@ -197,11 +199,7 @@ final class ServerLifecycle {
     private void enter() throws Exception {
         prepare();
         RaftMembership membership = serverState.membership();
-        Optional<String> superseded = new SupersededMarker(parts.settings().folder()).refusal(membership);
-        if (superseded.isPresent()) { // it ends, since agents could otherwise follow it back into the old cluster
-            removed = true;
-            serverState.stops(superseded.get());
-            parts.fatal().accept(superseded.get());
+        if (endIfSuperseded()) {
             return;
         }
         // Kubernetes restarts a server that has left, which would then get a vote again just before its pod is deleted.
@@ -240,6 +238,17 @@ final class ServerLifecycle {
             return;
         }
         join();
+    }
+
+    /** The process ends, since agents could otherwise follow it back into the old cluster. */
+    private boolean endIfSuperseded() throws IOException {
+        Optional<String> refusal = new SupersededMarker(parts.settings().folder()).refusal(serverState.membership());
+        refusal.ifPresent(reason -> {
+            removed = true;
+            serverState.stops(reason);
+            parts.fatal().accept(reason);
+        });
+        return refusal.isPresent();
     }
 
     private void prepare() throws IOException {
@@ -343,7 +352,12 @@ final class ServerLifecycle {
         });
     }
 
-    private void attend(RaftMember now) {
+    private void attend(RaftMember now) throws IOException {
+        Optional<Peer> successor = serverState.successor();
+        if (successor.isPresent() && now.leader().isEmpty() && copyAge().compareTo(LEADER_LOST_AFTER) > 0) {
+            joining.orElseThrow().checkRecovery(successor.get());
+            endIfSuperseded();
+        }
         if (serverState.membership().phase() == Phase.GONE
                 && serverState.broken().isEmpty()) {
             serverState.staysOut("this server is no longer a member; start it again to join as a new one");

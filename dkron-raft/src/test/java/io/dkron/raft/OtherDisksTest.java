@@ -3,12 +3,14 @@ package io.dkron.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.dkron.agent.gossip.Peer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +56,32 @@ class OtherDisksTest extends SeveralServers {
             assertThat(server.local.orElseThrow().hash())
                     .isEqualTo(leader.local.orElseThrow().hash());
         }
+    }
+
+    @Test
+    void p9ANewLeaderSendsASnapshotToTheServerThatItNeedsForAMajority() throws Exception {
+        for (String name : List.of("a", "b", "c")) {
+            server(name).expecting(3).start();
+        }
+        TestServer behind = servers.get(0);
+        TestServer current = servers.get(1);
+        committed(leader().put("k", "1"));
+        copied("k");
+        behind.stop();
+        committed(leader().put("missed", "1"));
+        committed(leader().put("last", "1"));
+        copied("last");
+        current.local.orElseThrow().sync();
+        current.member().compact(current.member().mark().orElseThrow(), 0);
+        current.stop();
+        servers.get(2).stop();
+
+        current.start();
+        behind.start();
+
+        committed(leader().put("later", "1"));
+        copied("later");
+        assertThat(behind.get("missed")).contains("1");
     }
 
     @Test
@@ -109,6 +137,95 @@ class OtherDisksTest extends SeveralServers {
         await("it to remember the recovery")
                 .atMost(20, TimeUnit.SECONDS)
                 .until(() -> servers.get(1).group().trouble().orElse("").contains("was recovered as"));
+    }
+
+    @Test
+    void p20ServersThatJoinARecoveredClusterDoNotCountTheLostOnes() throws Exception {
+        TestServer a = server("a").start();
+        leader();
+        server("b").joining().start();
+        server("c").joining().start();
+        voters(a, 3);
+        committed(a.put("k", "1"));
+        copied("k");
+        String old = a.group().clusterId().orElseThrow();
+        servers.forEach(TestServer::stop);
+        gossip.clear();
+        recoverWith(a, "a");
+        a.start();
+        await().atMost(20, TimeUnit.SECONDS).until(a::leads);
+        List<TestServer> added =
+                List.of(server("d").joining().start(), server("e").joining().start());
+        voters(a, 3);
+        committed(a.put("later", "1"));
+        copied("later");
+
+        a.kill();
+
+        for (TestServer server : added) {
+            assertThat(server.member().members()).map(Maintenance::node).containsExactlyInAnyOrder("a", "d", "e");
+            assertThat(gossip.get(server.name).attribute(Peer.PREDECESSOR)).contains(old);
+        }
+        TestServer next = leader();
+        assertThat(next.get("k")).contains("1");
+        committed(next.put("k", "2"));
+    }
+
+    @Test
+    void p20ASurvivorThatStartsWithoutItsPeersFileIsToldToKeepItsData() throws Exception {
+        for (String name : List.of("a", "b", "c")) {
+            server(name).expecting(3).start();
+        }
+        TestServer a = servers.get(0);
+        TestServer b = servers.get(1);
+        committed(leader().put("k", "1"));
+        copied("k");
+        a.stop();
+        committed(leader().put("missed", "1"));
+        copied("missed");
+        servers.forEach(TestServer::stop);
+        recoverWith(a, "a", "b");
+        a.start();
+        b.start();
+        await().atMost(20, TimeUnit.SECONDS).until(() -> b.told.stream().anyMatch(text -> text.startsWith("fatal")));
+        assertThat(b.group().trouble()).get().asString().contains("keep its data", "peers.json");
+
+        b.stop();
+        recoverWith(b, "a", "b");
+        b.start();
+
+        committed(leader().put("later", "1"));
+        copied("later");
+        assertThat(a.get("missed")).contains("1");
+    }
+
+    @Test
+    void p20ALostServerThatStillRunsEndsWhenItHearsOfTheRecovery() throws Exception {
+        for (String name : List.of("a", "b", "c")) {
+            server(name).expecting(3).start();
+        }
+        TestServer a = servers.get(0);
+        TestServer b = servers.get(1);
+        committed(leader().put("k", "1"));
+        copied("k");
+        a.stop();
+        servers.get(2).stop();
+        recoverWith(a, "a");
+        a.start();
+        await().atMost(20, TimeUnit.SECONDS).until(a::leads);
+
+        b.group().heardOfRecovery(gossip.get("a"));
+
+        await().atMost(60, TimeUnit.SECONDS).until(() -> b.told.stream().anyMatch(text -> text.startsWith("fatal")));
+        assertThat(b.group().trouble()).get().asString().contains("without this server");
+    }
+
+    private static void recoverWith(TestServer server, String... names) throws Exception {
+        Files.writeString(
+                server.data.resolve("raft/peers.json"),
+                Stream.of(names)
+                        .map("{\"id\":\"%s\",\"address\":\"127.0.0.1\"}"::formatted)
+                        .collect(Collectors.joining(",", "[", "]")));
     }
 
     @Test
