@@ -434,15 +434,25 @@ final class PipelineEditRule {
                 : branch.state().needsRepair() && !earlier.isEmpty() && !tookIt && !hasRun;
     }
 
-    /** Whether a step that ran after one of its parents was deleted since. */
+    /** Whether a step that ran after one of its parents, in any kept run of this work, was deleted since. */
     private boolean mayBeRenamed(Verdict added) {
         return verdicts.above(added).stream()
-                .anyMatch(parent -> parent.chainRun().flatMap(verdicts.index()::chainRun).stream()
+                .anyMatch(parent -> Stream.concat(
+                                parent.chainRun().stream(),
+                                parent.runs().stream().map(OutcomeRecord::chain))
+                        .filter(id -> !id.isEmpty())
+                        .distinct()
+                        .flatMap(id -> verdicts.index().chainRun(id).stream())
                         .flatMap(run -> verdicts.index().withSteps(run).steps().values().stream())
-                        .filter(step ->
-                                step.run().isPresent() && find(step.job()).isEmpty())
+                        .filter(step -> step.run().isPresent() && isDeleted(step))
                         .flatMap(step -> step.needs().stream())
                         .anyMatch(need -> need.job().equals(parent.job())));
+    }
+
+    private boolean isDeleted(ChainStep step) {
+        return find(step.job())
+                .filter(job -> job.state().uid().equals(step.uid()))
+                .isEmpty();
     }
 
     private boolean leadsToUndoneWork(Verdict added) {

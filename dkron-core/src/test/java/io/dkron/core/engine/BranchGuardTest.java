@@ -249,6 +249,42 @@ class BranchGuardTest extends BranchFixture {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void p52ASiblingThatIsDeletedAndAddedAfterARerunIsNoReplacement(Rerun how) {
+        failLeftBesideASiblingAndDeleteThat();
+        assertThat(rerun(how, "all")).isEmpty();
+        edit("prices", when("all"));
+
+        for (int i = 0; i < 2; i++) {
+            assertThat(rerun(how, "all")).containsExactly("prices 03-02");
+            assertThat(verdict("left")).isEqualTo("failed no-branch");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void p52ARenamedSiblingIsNoReplacementIfAnotherStepGetsItsOldName(Rerun how) {
+        failLeftBesideASiblingAndDeleteThat();
+        edit("prices", when("all"));
+        edit("rates", when("other"));
+
+        for (int i = 0; i < 2; i++) {
+            assertThat(rerun(how, "all")).containsExactly("prices 03-02");
+            assertThat(verdict("left")).isEqualTo("failed no-branch");
+        }
+    }
+
+    private void failLeftBesideASiblingAndDeleteThat() {
+        branches();
+        runs.save("rates", when("all"));
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.succeed("rates");
+        chains.fail("left", 1);
+        edit("left", when("everything"));
+        bench.delete("rates", false);
+    }
+
     @Test
     void aStepThatLackedAKeyWasNotKnownToBeNeeded() {
         runs.save("extract", daily(2));
