@@ -149,7 +149,7 @@ final class ServerProcess {
         liberty.stop();
         int code = asked != 0 || killed > 0 ? 1 : 0;
         console.info("node stopped node=" + node + (killed > 0 ? " killed=" + killed : ""));
-        ProcessBridge.reason().ifPresent(why -> console.error("node failed; start it again: " + why));
+        ProcessBridge.reason().ifPresent(why -> console.error("node failed: " + why));
         return code;
     }
 
