@@ -60,23 +60,20 @@ class OtherDisksTest extends SeveralServers {
 
     @Test
     void p9ANewLeaderSendsASnapshotToTheServerThatItNeedsForAMajority() throws Exception {
-        for (String name : List.of("a", "b", "c")) {
-            server(name).expecting(3).start();
-        }
+        startThreeWithOneCommit();
         TestServer behind = servers.get(0);
         TestServer current = servers.get(1);
-        committed(leader().put("k", "1"));
-        copied("k");
         behind.stop();
         committed(leader().put("missed", "1"));
         committed(leader().put("last", "1"));
         copied("last");
         current.local.orElseThrow().sync();
         current.member().compact(current.member().mark().orElseThrow(), 0);
-        current.stop();
         servers.get(2).stop();
+        await("no leader")
+                .atMost(30, TimeUnit.SECONDS)
+                .until(() -> current.member().leader().isEmpty());
 
-        current.start();
         behind.start();
 
         committed(leader().put("later", "1"));
@@ -173,13 +170,9 @@ class OtherDisksTest extends SeveralServers {
 
     @Test
     void p20ASurvivorThatStartsWithoutItsPeersFileIsToldToKeepItsData() throws Exception {
-        for (String name : List.of("a", "b", "c")) {
-            server(name).expecting(3).start();
-        }
+        startThreeWithOneCommit();
         TestServer a = servers.get(0);
         TestServer b = servers.get(1);
-        committed(leader().put("k", "1"));
-        copied("k");
         a.stop();
         committed(leader().put("missed", "1"));
         copied("missed");
@@ -201,13 +194,9 @@ class OtherDisksTest extends SeveralServers {
 
     @Test
     void p20ALostServerThatStillRunsEndsWhenItHearsOfTheRecovery() throws Exception {
-        for (String name : List.of("a", "b", "c")) {
-            server(name).expecting(3).start();
-        }
+        startThreeWithOneCommit();
         TestServer a = servers.get(0);
         TestServer b = servers.get(1);
-        committed(leader().put("k", "1"));
-        copied("k");
         a.stop();
         servers.get(2).stop();
         recoverWith(a, "a");
@@ -218,6 +207,14 @@ class OtherDisksTest extends SeveralServers {
 
         await().atMost(60, TimeUnit.SECONDS).until(() -> b.told.stream().anyMatch(text -> text.startsWith("fatal")));
         assertThat(b.group().trouble()).get().asString().contains("without this server");
+    }
+
+    private void startThreeWithOneCommit() {
+        for (String name : List.of("a", "b", "c")) {
+            server(name).expecting(3).start();
+        }
+        committed(leader().put("k", "1"));
+        copied("k");
     }
 
     private static void recoverWith(TestServer server, String... names) throws Exception {
