@@ -192,7 +192,7 @@ public final class BranchGuardBuilder {
     private Stream<String> retiredOn(Set<Verdict> steps, Set<Verdict> path) {
         return steps.stream()
                 .filter(step -> path.contains(step) || !step.runs().isEmpty())
-                .flatMap(edits::retiredValues)
+                .flatMap(step -> edits.retiredOnPath(step, path))
                 .map(TestedValue::digest);
     }
 

@@ -115,21 +115,46 @@ final class PipelineEditRule {
         return topmost.stream().anyMatch(this::isOpen);
     }
 
-    /** The values that the job's {@code when} has listed since this work began, and no longer does. */
-    Stream<BranchRule.TestedValue> retiredValues(Verdict verdict) {
+    /**
+     * The values that the step's {@code when} has listed since this work began, and no longer does. If the step no longer tests
+     * the key at all, its condition may have moved to another step of the path. So its values stay, unless the path never took them.
+     */
+    Stream<BranchRule.TestedValue> retiredOnPath(Verdict step, Set<Verdict> path) {
+        return retiredValues(step)
+                .filter(value -> testsKeyOf(verdicts.jobOf(step).definition(), value)
+                        || path.stream().noneMatch(each -> hasAlwaysExcluded(each, value)));
+    }
+
+    private boolean hasAlwaysExcluded(Verdict step, BranchRule.TestedValue value) {
+        Predicate<JobDefinition> excludes =
+                job -> testsKeyOf(job, value) && BranchRule.listedValues(job).noneMatch(value::equals);
+        return excludes.test(verdicts.jobOf(step).definition())
+                && earlierDefinitions(step).allMatch(excludes);
+    }
+
+    private static boolean testsKeyOf(JobDefinition job, BranchRule.TestedValue value) {
+        return BranchRule.listedValues(job)
+                .anyMatch(listed ->
+                        listed.source().equals(value.source()) && listed.key().equals(value.key()));
+    }
+
+    private Stream<BranchRule.TestedValue> retiredValues(Verdict verdict) {
         Set<BranchRule.TestedValue> today =
                 BranchRule.listedValues(verdicts.jobOf(verdict).definition()).collect(Collectors.toSet());
         return earlierConditions(verdict).flatMap(BranchRule::listedValues).filter(value -> !today.contains(value));
     }
 
-    /** The values that the followers of this job have listed since the work began, and that none of them lists now. */
+    /** The values that the followers of this job have listed since the work began, and that take none of those branches now. */
     Stream<BranchRule.TestedValue> retiredBelow(Verdict fork) {
         List<Verdict> branches = followers(fork).toList();
         Set<BranchRule.TestedValue> today = branches.stream()
                 .flatMap(
                         branch -> BranchRule.listedValues(verdicts.jobOf(branch).definition()))
                 .collect(Collectors.toSet());
-        return branches.stream().flatMap(this::retiredValues).filter(value -> !today.contains(value));
+        return branches.stream()
+                .flatMap(branch -> retiredValues(branch)
+                        .filter(value -> testsKeyOf(verdicts.jobOf(branch).definition(), value)))
+                .filter(value -> !today.contains(value));
     }
 
     /** Whether no new result would take one of these branches. */
@@ -368,6 +393,10 @@ final class PipelineEditRule {
 
     /** The job's definitions with a {@code when} that were replaced after this work had begun. */
     private Stream<JobDefinition> earlierConditions(Verdict verdict) {
+        return earlierDefinitions(verdict).filter(BranchRule::appliesTo);
+    }
+
+    private Stream<JobDefinition> earlierDefinitions(Verdict verdict) {
         Optional<Instant> began = firstJobs(verdict)
                 .flatMap(first -> first.runs().stream())
                 .map(run -> run.run()
@@ -380,8 +409,7 @@ final class PipelineEditRule {
                         .stream()
                         .filter(change -> change.at().isAfter(since)))
                 .flatMap(change -> change.before().stream())
-                .map(Job::definition)
-                .filter(BranchRule::appliesTo);
+                .map(Job::definition);
     }
 
     private static boolean isRunOf(Verdict parent, UsedRun used) {

@@ -488,6 +488,56 @@ class BranchGuardTest extends BranchFixture {
         assertThat(rerun(Rerun.BACKFILL, "delta")).containsExactly("right 03-02", "join 03-02");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aConditionThatIsRemovedAboveAStepDoesNotMakeThatStepNeeded(Rerun how) {
+        runs.save("extract", daily(2));
+        runs.save("left", "'needs':[{'job':'extract','when':{'mode':['all','new']}}]");
+        runs.save("publish", "'needs':[{'job':'left'},{'job':'extract','when':{'mode':'new'}}]");
+        passUntil(2, 2);
+        chains.succeed("extract", Map.of("mode", "new"));
+        chains.succeed("left");
+        chains.fail("publish", 1);
+        start(how);
+        chains.fail("extract", 1);
+        edit("left", "'parent_job':'extract'");
+
+        assertThat(rerun(how, "all")).containsExactly("left 03-02");
+
+        assertThat(verdict("publish")).isEqualTo("not_needed when");
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aConditionThatIsRemovedFromASiblingLeavesItsValueValid(Rerun how) {
+        failAt("left");
+        edit("left", when("everything"));
+        edit("right", "'parent_job':'extract'");
+
+        assertThat(rerun(how, "new")).containsExactly("right 03-02", "join 03-02");
+
+        assertThat(verdict("left")).isEqualTo("not_needed when");
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"publish", "inserted"})
+    void p52AConditionThatIsMovedDownAndRenamedStillGuardsItsOldValue(String to) {
+        failBelowLeft();
+        pipeline.request("extract", RunInput.NONE.withAt(march(2, 2)).withAlone(true));
+        chains.fail("extract", 1);
+        edit("left", "'parent_job':'extract'");
+        edit(to, "'needs':[{'job':'left'},{'job':'extract','when':{'mode':'everything'}}]");
+        if (to.equals("inserted")) {
+            edit("publish", "'parent_job':'inserted'");
+        }
+
+        assertThat(rerun(Rerun.NEW_RUN, "all")).doesNotContain("publish 03-02");
+
+        assertThat(verdict("publish")).isEqualTo("failed no-branch");
+    }
+
     @Test
     void aDayThatWasDoneIsJudgedByTodaysConditions() {
         branches();

@@ -24,6 +24,7 @@ class BranchSimulationTest {
             292L, // an optional parent that was left out after it had run
             1020L, // a join of an untaken branch and of a step that the last run did not reach
             5160L, // an edited handler that had run below a step that was not reached
+            7023L, // a removed condition above a step that never took one of its values
             980_069L); // two stale siblings, of which only one still has its chain run
 
     @Test
