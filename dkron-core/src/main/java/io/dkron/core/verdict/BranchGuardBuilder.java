@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 public final class BranchGuardBuilder {
     private final VerdictReader verdicts;
     private final PipelineEditRule edits;
+    private final ConditionHistory history;
     private final Map<Verdict, Boolean> replaced = new HashMap<>();
     private final Map<Verdict, List<TestedValue>> retiredBelow = new HashMap<>();
     private final Map<Verdict, List<String>> tested = new HashMap<>();
@@ -40,6 +41,7 @@ public final class BranchGuardBuilder {
     public BranchGuardBuilder(VerdictReader verdicts) {
         this.verdicts = verdicts;
         edits = new PipelineEditRule(verdicts);
+        history = edits.history();
     }
 
     /** The input of a run by hand, with the recorded work that its time names, and the guard for what that has left undone. */
@@ -99,8 +101,10 @@ public final class BranchGuardBuilder {
                         .orElse(BranchGuard.NONE));
     }
 
-    /** The chain run with the guard for a resume or a mark. @param jobs those of its steps */
-    ChainRun forResume(ChainRun run, List<Job> jobs) {
+    /** The chain run with the guard for a resume or a mark. @param steps the jobs of its steps */
+    ChainRun forResume(ChainRun run, List<Job> steps) {
+        List<Job> jobs =
+                Stream.concat(steps.stream(), insertedAndCutOff(run, steps)).toList();
         List<Job> above = Lineage.reachable(
                         jobs.stream().map(Job::name).toList(),
                         name -> find(name)
@@ -113,6 +117,14 @@ public final class BranchGuardBuilder {
                 hasConditions(above)
                         ? of(jobs.stream().map(job -> verdicts.of(job, run)), run.guard())
                         : BranchGuard.NONE);
+    }
+
+    /** The jobs that have no step yet, but get one in the resume, and whose condition would drop undone work. */
+    private Stream<Job> insertedAndCutOff(ChainRun run, List<Job> steps) {
+        Set<JobName> names = steps.stream().map(Job::name).collect(Collectors.toSet());
+        return verdicts.source().withDescendants(run.root()).stream()
+                .filter(job -> !names.contains(job.name()) && BranchRule.appliesTo(job.definition()))
+                .filter(job -> isCutOff(verdicts.of(job, run)));
     }
 
     private static boolean hasConditions(List<Job> jobs) {
@@ -192,13 +204,13 @@ public final class BranchGuardBuilder {
     private Stream<String> retiredOn(Set<Verdict> steps, Set<Verdict> path) {
         return steps.stream()
                 .filter(step -> path.contains(step) || !step.runs().isEmpty())
-                .flatMap(step -> edits.retiredOnPath(step, path))
+                .flatMap(step -> history.retiredOnPath(step, path))
                 .map(TestedValue::digest);
     }
 
     private Stream<String> retiredBelow(Verdict fork) {
         return retiredBelow
-                .computeIfAbsent(fork, any -> edits.retiredBelow(fork).toList())
+                .computeIfAbsent(fork, any -> history.retiredBelow(fork).toList())
                 .stream()
                 .map(TestedValue::digest);
     }

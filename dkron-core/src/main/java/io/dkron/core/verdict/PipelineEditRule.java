@@ -6,7 +6,6 @@ import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.execution.UsedRun;
-import io.dkron.core.history.Change;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -14,8 +13,6 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.Need;
 import io.dkron.core.outcome.OutcomeRecord;
-import java.time.Instant;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -44,7 +41,7 @@ final class PipelineEditRule {
     record CutOff(Verdict work, List<Verdict> deadEnds) {}
 
     private final VerdictReader verdicts;
-    private final Map<JobName, List<Change>> changes = new HashMap<>();
+    private final ConditionHistory history;
     // Each branch of a fork asks about all its siblings.
     private final Map<Verdict, List<Verdict>> branchesByFork = new HashMap<>();
     private final Map<Verdict, Boolean> notTaken = new HashMap<>();
@@ -53,6 +50,11 @@ final class PipelineEditRule {
 
     PipelineEditRule(VerdictReader verdicts) {
         this.verdicts = verdicts;
+        history = new ConditionHistory(verdicts);
+    }
+
+    ConditionHistory history() {
+        return history;
     }
 
     Optional<CutOff> cutOff(Verdict verdict) {
@@ -115,48 +117,6 @@ final class PipelineEditRule {
         return topmost.stream().anyMatch(this::isOpen);
     }
 
-    /**
-     * The values that the step's {@code when} has listed since this work began, and no longer does. If the step no longer tests
-     * the key at all, its condition may have moved to another step of the path. So its values stay, unless the path never took them.
-     */
-    Stream<BranchRule.TestedValue> retiredOnPath(Verdict step, Set<Verdict> path) {
-        return retiredValues(step)
-                .filter(value -> testsKeyOf(verdicts.jobOf(step).definition(), value)
-                        || path.stream().noneMatch(each -> hasAlwaysExcluded(each, value)));
-    }
-
-    private boolean hasAlwaysExcluded(Verdict step, BranchRule.TestedValue value) {
-        Predicate<JobDefinition> excludes =
-                job -> testsKeyOf(job, value) && BranchRule.listedValues(job).noneMatch(value::equals);
-        return excludes.test(verdicts.jobOf(step).definition())
-                && earlierDefinitions(step).allMatch(excludes);
-    }
-
-    private static boolean testsKeyOf(JobDefinition job, BranchRule.TestedValue value) {
-        return BranchRule.listedValues(job)
-                .anyMatch(listed ->
-                        listed.source().equals(value.source()) && listed.key().equals(value.key()));
-    }
-
-    private Stream<BranchRule.TestedValue> retiredValues(Verdict verdict) {
-        Set<BranchRule.TestedValue> today =
-                BranchRule.listedValues(verdicts.jobOf(verdict).definition()).collect(Collectors.toSet());
-        return earlierConditions(verdict).flatMap(BranchRule::listedValues).filter(value -> !today.contains(value));
-    }
-
-    /** The values that the followers of this job have listed since the work began, and that take none of those branches now. */
-    Stream<BranchRule.TestedValue> retiredBelow(Verdict fork) {
-        List<Verdict> branches = followers(fork).toList();
-        Set<BranchRule.TestedValue> today = branches.stream()
-                .flatMap(
-                        branch -> BranchRule.listedValues(verdicts.jobOf(branch).definition()))
-                .collect(Collectors.toSet());
-        return branches.stream()
-                .flatMap(branch -> retiredValues(branch)
-                        .filter(value -> testsKeyOf(verdicts.jobOf(branch).definition(), value)))
-                .filter(value -> !today.contains(value));
-    }
-
     /** Whether no new result would take one of these branches. */
     private boolean areLeftOutByParameters(Set<Verdict> branches) {
         List<StepReason> reasons = branches.stream()
@@ -188,7 +148,7 @@ final class PipelineEditRule {
 
     /** Whether no present value contradicts its {@code when}, or one that it has had since this work began. A key may be missing. */
     boolean meetsSomeCondition(Verdict verdict) {
-        return Stream.concat(Stream.of(verdicts.jobOf(verdict).definition()), earlierConditions(verdict))
+        return Stream.concat(Stream.of(verdicts.jobOf(verdict).definition()), history.conditions(verdict))
                 .anyMatch(definition -> whyNot(definition, verdict).isEmpty()
                         || testedValues(definition, verdict).stream().allMatch(BranchRule.TestedValue::allowed));
     }
@@ -235,7 +195,7 @@ final class PipelineEditRule {
         }
         return branches.stream()
                 .filter(branch ->
-                        !branch.state().isDone() && earlierConditions(branch).anyMatch(takes))
+                        !branch.state().isDone() && history.conditions(branch).anyMatch(takes))
                 .findFirst()
                 .map(branch -> new CutOff(branch, List.of(failed)));
     }
@@ -316,7 +276,7 @@ final class PipelineEditRule {
         Map<String, String> params = storedParams(verdict);
         BranchRule rule = new BranchRule(job, Map.of());
         boolean isCut = rule.rejects(params)
-                ? earlierConditions(verdict)
+                ? history.conditions(verdict)
                         .anyMatch(old -> !new BranchRule(old, Map.of()).rejects(params)
                                 && whyLeftOut(old, verdict).isEmpty())
                 : rule.whyNotAfter(params).isPresent()
@@ -326,7 +286,7 @@ final class PipelineEditRule {
     }
 
     private Stream<Verdict> forkByParameters(Verdict verdict) {
-        return firstJobs(verdict)
+        return verdicts.firstJobs(verdict)
                 .flatMap(first -> verdicts.withAllBelow(verdicts.jobOf(first), first.unit()))
                 .filter(each -> verdicts.jobOf(each).definition().isSet(JobFields.WHEN));
     }
@@ -344,16 +304,11 @@ final class PipelineEditRule {
 
     Map<String, String> storedParams(Verdict verdict) {
         Map<String, String> params = new HashMap<>();
-        Stream.concat(firstJobs(verdict), Stream.of(verdict)) // its own run knows them if those above are forgotten
+        // Its own run knows them if those above are forgotten.
+        Stream.concat(verdicts.firstJobs(verdict), Stream.of(verdict))
                 .flatMap(each -> each.run().flatMap(OutcomeRecord::run).flatMap(OutcomeRecord.Run::params).stream())
                 .forEach(params::putAll);
         return params;
-    }
-
-    private Stream<Verdict> firstJobs(Verdict verdict) {
-        Job job = verdicts.jobOf(verdict);
-        return verdicts.source().graph().roots(job.name()).stream()
-                .flatMap(root -> verdicts.lastOfAncestor(root, job, verdict.unit()).stream());
     }
 
     /**
@@ -375,8 +330,9 @@ final class PipelineEditRule {
         return wasDropped
                 || wasStarted
                 || hasLostBranch(verdict)
-                || earlierConditions(verdict)
-                        .anyMatch(old -> whyLeftOut(old, verdict).isEmpty());
+                || history.conditions(verdict)
+                        .anyMatch(old -> whyLeftOut(old, verdict).isEmpty())
+                || lacksMovedValue(verdict);
     }
 
     /** Whether the leader has found that for the present input. */
@@ -391,25 +347,18 @@ final class PipelineEditRule {
                         .isPresent();
     }
 
-    /** The job's definitions with a {@code when} that were replaced after this work had begun. */
-    private Stream<JobDefinition> earlierConditions(Verdict verdict) {
-        return earlierDefinitions(verdict).filter(BranchRule::appliesTo);
-    }
-
-    private Stream<JobDefinition> earlierDefinitions(Verdict verdict) {
-        Optional<Instant> began = firstJobs(verdict)
-                .flatMap(first -> first.runs().stream())
-                .map(run -> run.run()
-                        .map(own -> own.times().startedAt())
-                        .orElse(run.stamp().at()))
-                .min(Comparator.naturalOrder());
-        return began.stream()
-                .flatMap(since -> changes
-                        .computeIfAbsent(verdict.job(), verdicts.source().archive()::changes)
-                        .stream()
-                        .filter(change -> change.at().isAfter(since)))
-                .flatMap(change -> change.before().stream())
-                .map(Job::definition);
+    /** Whether an edit has moved a condition down to this step, without the value that met it above. */
+    private boolean lacksMovedValue(Verdict step) {
+        boolean wasOpen = history.wasCreated(step)
+                || history.definitions(step)
+                        .anyMatch(old -> whyLeftOut(old, step).isEmpty());
+        if (!wasOpen) {
+            return false;
+        }
+        Set<String> removed =
+                history.removedAbove(step).map(BranchRule.TestedValue::digest).collect(Collectors.toSet());
+        return testedValues(verdicts.jobOf(step).definition(), step).stream()
+                .anyMatch(value -> !value.allowed() && removed.contains(value.digest()));
     }
 
     private static boolean isRunOf(Verdict parent, UsedRun used) {
@@ -423,7 +372,7 @@ final class PipelineEditRule {
         return branchesByFork
                 .computeIfAbsent(
                         parent,
-                        fork -> followers(fork)
+                        fork -> verdicts.followers(fork)
                                 .filter(branch -> verdicts.jobOf(branch).definition().needs().stream()
                                         .anyMatch(isCondition))
                                 .toList())
@@ -453,7 +402,7 @@ final class PipelineEditRule {
         if (branch.isAdded()) {
             return leadsToUndoneWork(branch) && !mayBeRenamed(branch);
         }
-        List<JobDefinition> earlier = earlierConditions(branch).toList();
+        List<JobDefinition> earlier = history.conditions(branch).toList();
         boolean tookIt =
                 earlier.stream().anyMatch(old -> whyLeftOut(old, branch).isEmpty());
         boolean hasRun = !branch.runs().isEmpty();
@@ -490,7 +439,7 @@ final class PipelineEditRule {
 
     /** Whether undone work below would not be needed once this is left out. */
     private boolean cutsOffUndoneWork(Verdict leftOut) {
-        return followers(leftOut)
+        return verdicts.followers(leftOut)
                 .filter(follower -> dependsOn(follower, leftOut))
                 .anyMatch(follower ->
                         follower.state().needsRepair() || (follower.isAdded() && cutsOffUndoneWork(follower)));
@@ -503,13 +452,6 @@ final class PipelineEditRule {
         return job.definition().needs().stream()
                 .filter(need -> need.job().equals(parent.job()) && need.on() == Need.Outcome.SUCCESS)
                 .anyMatch(need -> !hasOtherWay || !(need.optional() || ParentVerdicts.needsAny(job)));
-    }
-
-    private Stream<Verdict> followers(Verdict parent) {
-        Job above = verdicts.jobOf(parent);
-        return verdicts.source().dependents().apply(parent.job()).stream()
-                .flatMap(name -> find(name).stream())
-                .map(follower -> verdicts.below(follower, above, parent.unit()));
     }
 
     private Optional<Job> find(JobName name) {

@@ -153,6 +153,21 @@ public final class VerdictReader {
         return parentsOf(jobOf(verdict), verdict.unit()).all().toList();
     }
 
+    /** The verdicts of the job's followers that belong to this one. */
+    Stream<Verdict> followers(Verdict parent) {
+        Job above = jobOf(parent);
+        return source.dependents().apply(parent.job()).stream()
+                .flatMap(name -> source.graph().jobs().apply(name).stream())
+                .map(follower -> below(follower, above, parent.unit()));
+    }
+
+    /** The verdicts of the pipeline's first jobs that belong to this one. */
+    Stream<Verdict> firstJobs(Verdict verdict) {
+        Job job = jobOf(verdict);
+        return source.graph().roots(job.name()).stream()
+                .flatMap(root -> lastOfAncestor(root, job, verdict.unit()).stream());
+    }
+
     /** The zone in which the job's new work gets its dates. */
     public ZoneId zoneOf(Job job) {
         return units.zoneOf(index.of(job));

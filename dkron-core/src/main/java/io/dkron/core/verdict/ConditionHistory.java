@@ -1,0 +1,133 @@
+package io.dkron.core.verdict;
+
+import io.dkron.core.chain.BranchRule;
+import io.dkron.core.chain.BranchRule.TestedValue;
+import io.dkron.core.history.Change;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** How edits have changed the conditions of steps since their work began, by the jobs' revisions (protocol P52). For one request. */
+final class ConditionHistory {
+    private final VerdictReader verdicts;
+    private final Map<JobName, List<Change>> changes = new HashMap<>();
+    private final Map<Verdict, List<TestedValue>> retired = new HashMap<>();
+
+    ConditionHistory(VerdictReader verdicts) {
+        this.verdicts = verdicts;
+    }
+
+    /** The job's definitions that were replaced after this work had begun. */
+    Stream<JobDefinition> definitions(Verdict step) {
+        return changesSinceStart(step)
+                .flatMap(change -> change.before().stream())
+                .map(Job::definition);
+    }
+
+    /**
+     * Those of its {@link #definitions} that tell whether the work was needed. One without a {@code when} does so only if the job
+     * has run for its present input, since a first condition is meant to leave out work that has not started.
+     */
+    Stream<JobDefinition> conditions(Verdict step) {
+        return definitions(step).filter(old -> BranchRule.appliesTo(old) || hasRunForPresentInput(step));
+    }
+
+    /** Whether the job was created after this work had begun. */
+    boolean wasCreated(Verdict step) {
+        return changesSinceStart(step).anyMatch(change -> change.action().equals(Change.CREATED));
+    }
+
+    /**
+     * The values that the step's {@code when} has listed, and no longer does. If the step no longer tests the key at all, its
+     * condition may have moved to another step of the path. So its values stay, unless the path never took them.
+     */
+    Stream<TestedValue> retiredOnPath(Verdict step, Set<Verdict> path) {
+        return retired(step)
+                .filter(value -> testsKey(today(step), value)
+                        || path.stream().noneMatch(each -> hasAlwaysExcluded(each, value)));
+    }
+
+    /** The values that the followers of this job have listed, and that take none of those branches now. */
+    Stream<TestedValue> retiredBelow(Verdict fork) {
+        List<Verdict> branches = verdicts.followers(fork).toList();
+        Set<TestedValue> listed = branches.stream()
+                .flatMap(branch -> BranchRule.listedValues(today(branch)))
+                .collect(Collectors.toSet());
+        return branches.stream()
+                .flatMap(branch -> retired(branch).filter(value -> testsKey(today(branch), value)))
+                .filter(value -> !listed.contains(value));
+    }
+
+    /** The values of the conditions that were removed from the steps above this one, and that no step below those lists now. */
+    Stream<TestedValue> removedAbove(Verdict step) {
+        return Lineage.reachable(verdicts.above(step), verdicts::above).stream()
+                .flatMap(above ->
+                        retired(above).filter(value -> !testsKey(today(above), value) && !isListedBelow(above, value)));
+    }
+
+    private boolean isListedBelow(Verdict step, TestedValue value) {
+        return verdicts.source().withDescendants(step.job()).stream()
+                .flatMap(job -> BranchRule.listedValues(job.definition()))
+                .anyMatch(value::equals);
+    }
+
+    private Stream<TestedValue> retired(Verdict step) {
+        return retired.computeIfAbsent(step, this::findRetired).stream();
+    }
+
+    private List<TestedValue> findRetired(Verdict step) {
+        Set<TestedValue> listed = BranchRule.listedValues(today(step)).collect(Collectors.toSet());
+        return definitions(step)
+                .flatMap(BranchRule::listedValues)
+                .filter(value -> !listed.contains(value))
+                .toList();
+    }
+
+    private boolean hasAlwaysExcluded(Verdict step, TestedValue value) {
+        Predicate<JobDefinition> excludes =
+                job -> testsKey(job, value) && BranchRule.listedValues(job).noneMatch(value::equals);
+        return excludes.test(today(step)) && definitions(step).allMatch(excludes);
+    }
+
+    private static boolean testsKey(JobDefinition job, TestedValue value) {
+        return BranchRule.listedValues(job)
+                .anyMatch(listed ->
+                        listed.source().equals(value.source()) && listed.key().equals(value.key()));
+    }
+
+    private boolean hasRunForPresentInput(Verdict step) {
+        return step.runs().stream()
+                .anyMatch(own -> verdicts.above(step).stream()
+                        .flatMap(parent -> parent.run().stream())
+                        .noneMatch(run -> run.stamp().at().isAfter(own.stamp().at())));
+    }
+
+    private Stream<Change> changesSinceStart(Verdict step) {
+        Optional<Instant> began = verdicts.firstJobs(step)
+                .flatMap(first -> first.runs().stream())
+                .map(run -> run.run()
+                        .map(own -> own.times().startedAt())
+                        .orElse(run.stamp().at()))
+                .min(Comparator.naturalOrder());
+        return began.stream()
+                .flatMap(since -> changes
+                        .computeIfAbsent(step.job(), verdicts.source().archive()::changes)
+                        .stream()
+                        .filter(change -> change.at().isAfter(since)));
+    }
+
+    private JobDefinition today(Verdict step) {
+        return verdicts.jobOf(step).definition();
+    }
+}
