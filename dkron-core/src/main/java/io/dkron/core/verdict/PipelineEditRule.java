@@ -330,9 +330,28 @@ final class PipelineEditRule {
         return wasDropped
                 || wasStarted
                 || hasLostBranch(verdict)
-                || history.conditions(verdict)
-                        .anyMatch(old -> whyLeftOut(old, verdict).isEmpty())
-                || lacksMovedValue(verdict);
+                || (wasTakenBeforeEdit(verdict) && !isRuledOutAbove(verdict));
+    }
+
+    private boolean wasTakenBeforeEdit(Verdict step) {
+        return history.conditions(step).anyMatch(old -> whyLeftOut(old, step).isEmpty()) || lacksMovedValue(step);
+    }
+
+    /** Whether it waits for a step that has not been judged yet, and that no condition of its own would take. */
+    private boolean isRuledOutAbove(Verdict step) {
+        return Lineage.reachable(awaitedParents(step), this::awaitedParents).stream()
+                .anyMatch(parent -> !meetsSomeCondition(parent));
+    }
+
+    /** The unreached parents without whose success the step does not run. */
+    private List<Verdict> awaitedParents(Verdict step) {
+        Job job = verdicts.jobOf(step);
+        ParentVerdicts parents = verdicts.parentsOf(job, step.unit());
+        return job.definition().needs().stream()
+                .filter(need -> need.on() == Need.Outcome.SUCCESS && !need.optional() && !ParentVerdicts.needsAny(job))
+                .flatMap(need -> parents.last(need.job()).stream())
+                .filter(parent -> parent.state() == VerdictState.NOT_REACHED)
+                .toList();
     }
 
     /** Whether the leader has found that for the present input. */

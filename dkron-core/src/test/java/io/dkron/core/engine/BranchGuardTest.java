@@ -538,6 +538,24 @@ class BranchGuardTest extends BranchFixture {
         assertThat(verdict("publish")).isEqualTo("failed no-branch");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"left", "join"})
+    void anEditCutsOffNoStepBelowABranchThatNeverTookTheValue(String parent) {
+        String needs = "'needs':[{'job':'%s'},{'job':'extract','when':{'mode':[%s]}}]";
+        runs.save("extract", daily(2));
+        runs.save("rates", "'parent_job':'extract'");
+        runs.save("left", needs.formatted("rates", "'all'"));
+        runs.save("join", "'parent_job':'left'");
+        runs.save("publish", needs.formatted(parent, "'all','new'"));
+        passUntil(2, 2);
+        chains.succeed("extract", Map.of("mode", "new"));
+        chains.fail("rates", 1);
+        edit("publish", needs.formatted(parent, "'all'"));
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("rates 03-02");
+        assertThat(verdict("publish")).isEqualTo("not_needed when");
+    }
+
     @Test
     void aDayThatWasDoneIsJudgedByTodaysConditions() {
         branches();
