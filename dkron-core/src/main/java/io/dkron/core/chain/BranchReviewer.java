@@ -76,7 +76,8 @@ public record BranchReviewer(
         // Whoever may read this step may not be allowed to see the parameters of a job above it.
         return differing.stream()
                 .findFirst()
-                .filter(any -> differing.stream().allMatch(value -> needed.contains(value.digest())))
+                .filter(any -> differing.stream()
+                        .allMatch(value -> needed.contains(value.digest()) || needed.contains(value.keyDigest())))
                 .map(value -> value.source().isEmpty() && !isUntaken(leftOut)
                         ? StepReason.of(StepReason.NO_BRANCH)
                         : value.asReason(StepReason.NO_BRANCH));

@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 /**
  * The undone steps that a rerun must not leave out while its branches are chosen by the same values as before (protocol P52).
  *
- * @param steps by job name, the digests of the values for which the step was needed, separated by spaces
+ * @param steps by job name, the digests of the values for which the step was needed, separated by spaces. The digest of a key
+ *     alone stands for all its values
  */
 public record BranchGuard(SortedMap<String, String> steps) {
     public static final BranchGuard NONE = new BranchGuard(Collections.emptySortedMap());

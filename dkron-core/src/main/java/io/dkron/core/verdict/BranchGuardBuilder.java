@@ -31,12 +31,19 @@ import java.util.stream.Stream;
  * for the work that an edit has put at risk.
  */
 public final class BranchGuardBuilder {
+    /**
+     * @param values as in {@link BranchGuard}
+     * @param atRisk whether an edit that is already saved can make a rerun leave the step out
+     */
+    private record Entry(Set<String> values, boolean atRisk) {}
+
     private final VerdictReader verdicts;
     private final PipelineEditRule edits;
     private final ConditionHistory history;
     private final Map<Verdict, Boolean> replaced = new HashMap<>();
     private final Map<Verdict, List<TestedValue>> retiredBelow = new HashMap<>();
     private final Map<Verdict, List<String>> tested = new HashMap<>();
+    private final Map<Verdict, Entry> successes = new HashMap<>();
 
     public BranchGuardBuilder(VerdictReader verdicts) {
         this.verdicts = verdicts;
@@ -137,14 +144,13 @@ public final class BranchGuardBuilder {
         List<Verdict> undoneWork =
                 work.filter(verdict -> !verdict.state().isDone()).toList();
         for (Verdict undone : undoneWork) {
-            Set<Verdict> path = Lineage.reachable(List.of(undone), this::takenAbove);
+            Set<Verdict> path = pathTo(undone);
             Optional<Set<String>> before = earlier.valuesOf(undone.job());
-            if (isNeeded(undone, path, before.isPresent())) {
-                boolean atRisk = isCutOff(undone) || path.stream().anyMatch(step -> !edits.isOpen(step));
-                Set<String> values = values(undone, path, atRisk, before.orElse(Set.of()));
-                if (!values.isEmpty()) {
-                    (atRisk ? needed : unaffected).put(undone.job(), values);
-                }
+            Entry entry = isNeeded(undone, path, before.isPresent())
+                    ? entry(undone, path, before.orElse(Set.of()))
+                    : entryOfUnreached(undone, path);
+            if (!entry.values().isEmpty()) {
+                (entry.atRisk() ? needed : unaffected).put(undone.job(), entry.values());
             }
         }
         if (BranchGuard.of(needed).steps().size() < needed.size()) {
@@ -160,8 +166,52 @@ public final class BranchGuardBuilder {
         boolean wasDue = fulfilment == ParentVerdicts.Fulfilment.MET
                 || (fulfilment != ParentVerdicts.Fulfilment.NOT_NEEDED
                         && (wasGuarded || !work.runs().isEmpty()));
-        return (isCutOff(work) || (wasDue && path.stream().allMatch(this::wasTaken)))
-                && path.stream().noneMatch(step -> replaced.computeIfAbsent(step, edits::isReplaced));
+        return (isCutOff(work) || (wasDue && path.stream().allMatch(this::wasTaken))) && !isReplaced(path);
+    }
+
+    private boolean isReplaced(Set<Verdict> path) {
+        return path.stream().anyMatch(step -> replaced.computeIfAbsent(step, edits::isReplaced));
+    }
+
+    private Entry entry(Verdict work, Set<Verdict> path, Set<String> before) {
+        Set<Verdict> above = history.withAllAbove(work);
+        boolean isLeftOut = isCutOff(work) || path.stream().anyMatch(step -> !edits.isOpen(step));
+        Set<String> addedKeys = history.addedKeys(work, above);
+        Set<String> values = new HashSet<>(addedKeys);
+        values.addAll(values(work, above, path, isLeftOut, before));
+        lostInMoveTo(work).forEach(values::add);
+        return new Entry(values, isLeftOut || !addedKeys.isEmpty());
+    }
+
+    /**
+     * A failure above has kept the work from being judged, so its own condition decides. It is guarded only against an edit of the
+     * steps that have already led to it, and against a condition that has moved down.
+     */
+    private Entry entryOfUnreached(Verdict work, Set<Verdict> path) {
+        ParentVerdicts parents = parentsOf(work);
+        Stream<String> ofParents = parents.met()
+                .filter(parent -> parent.state() == VerdictState.SUCCESS)
+                .map(parent -> successes.computeIfAbsent(parent, any -> entry(parent, pathTo(parent), Set.of())))
+                .filter(Entry::atRisk)
+                .flatMap(entry -> entry.values().stream());
+        Set<String> values = Stream.concat(ofParents, lostInMoveTo(work)).collect(Collectors.toSet());
+        boolean mayBeNeeded = !values.isEmpty()
+                && parents.fulfilment() != ParentVerdicts.Fulfilment.NOT_NEEDED
+                && path.stream().allMatch(this::wasTaken)
+                && !edits.isRuledOutAbove(work)
+                && !isReplaced(path);
+        return new Entry(mayBeNeeded ? values : Set.of(), true);
+    }
+
+    /** Also for the inserted steps directly above it, which count as done and so have no entry of their own. */
+    private Stream<String> lostInMoveTo(Verdict work) {
+        return Lineage.reachable(List.of(work), step -> parentsOf(step).added().toList()).stream()
+                .flatMap(history::lostInMoveTo)
+                .map(TestedValue::digest);
+    }
+
+    private Set<Verdict> pathTo(Verdict work) {
+        return Lineage.reachable(List.of(work), this::takenAbove);
     }
 
     /** The parents that lead to it, or did so until a rerun failed above them. */
@@ -179,8 +229,8 @@ public final class BranchGuardBuilder {
      * @param atRisk whether today's conditions would leave the work out
      * @param before the values in the last guard
      */
-    private Set<String> values(Verdict work, Set<Verdict> path, boolean atRisk, Set<String> before) {
-        Set<Verdict> above = Lineage.reachable(List.of(work), verdicts::above);
+    private Set<String> values(
+            Verdict work, Set<Verdict> above, Set<Verdict> path, boolean atRisk, Set<String> before) {
         Set<String> known =
                 above.stream().flatMap(step -> testedBy(step).stream()).collect(Collectors.toSet());
         Set<String> keys = known.stream().map(TestedValue::keyOf).collect(Collectors.toSet());
@@ -193,7 +243,8 @@ public final class BranchGuardBuilder {
                     .flatMap(this::retiredBelow)
                     .forEach(values::add);
         }
-        boolean isSameInput = before.stream().allMatch(isUnknown.or(known::contains));
+        boolean isSameInput =
+                before.stream().allMatch(isUnknown.or(known::contains).or(keys::contains));
         if (isSameInput) {
             before.stream().filter(isUnknown).forEach(values::add);
         }

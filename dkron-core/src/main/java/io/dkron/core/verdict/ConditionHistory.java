@@ -10,6 +10,7 @@ import io.dkron.core.job.Lineage;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ final class ConditionHistory {
     private final VerdictReader verdicts;
     private final Map<JobName, List<Change>> changes = new HashMap<>();
     private final Map<Verdict, List<TestedValue>> retired = new HashMap<>();
+    private final Map<Verdict, Optional<Instant>> starts = new HashMap<>();
 
     ConditionHistory(VerdictReader verdicts) {
         this.verdicts = verdicts;
@@ -37,10 +39,14 @@ final class ConditionHistory {
 
     /**
      * Those of its {@link #definitions} that tell whether the work was needed. One without a {@code when} does so only if the job
-     * has run for its present input, since a first condition is meant to leave out work that has not started.
+     * has run, since a first condition is meant to leave out work that has not started.
      */
     Stream<JobDefinition> conditions(Verdict step) {
-        return definitions(step).filter(old -> BranchRule.appliesTo(old) || hasRunForPresentInput(step));
+        return definitions(step)
+                .filter(old -> BranchRule.appliesTo(old)
+                        || hasRunForPresentInput(step)
+                        || (!step.runs().isEmpty()
+                                && !addedKeys(step, withAllAbove(step)).isEmpty()));
     }
 
     /** Whether the job was created after this work had begun. */
@@ -69,11 +75,62 @@ final class ConditionHistory {
                 .filter(value -> !listed.contains(value));
     }
 
-    /** The values of the conditions that were removed from the steps above this one, and that no step below those lists now. */
-    Stream<TestedValue> removedAbove(Verdict step) {
-        return Lineage.reachable(verdicts.above(step), verdicts::above).stream()
-                .flatMap(above ->
-                        retired(above).filter(value -> !testsKey(today(above), value) && !isListedBelow(above, value)));
+    /**
+     * The digests of the keys that these steps test only since they, or the work below them, first ran. The work was needed
+     * whatever their values are. A key that has only moved from one of the steps to another is not among them.
+     *
+     * @param steps the work and all above it
+     */
+    Set<String> addedKeys(Verdict work, Set<Verdict> steps) {
+        Set<String> keys = steps.stream()
+                .flatMap(step -> firstStart(Stream.of(step, work)).stream().flatMap(since -> addedSince(step, since)))
+                .map(TestedValue::keyDigest)
+                .collect(Collectors.toCollection(HashSet::new));
+        if (!keys.isEmpty()) {
+            steps.stream().flatMap(this::removed).map(TestedValue::keyDigest).forEach(keys::remove);
+        }
+        return keys;
+    }
+
+    /**
+     * The values that a condition has lost while it moved down to this step, as the step would test them. It may read the
+     * same key from another job now.
+     */
+    Stream<TestedValue> lostInMoveTo(Verdict step) {
+        return start(step).stream()
+                .flatMap(since -> addedSince(step, since))
+                .flatMap(added -> lostInMoveTo(step, added));
+    }
+
+    private Stream<TestedValue> lostInMoveTo(Verdict step, TestedValue added) {
+        Set<Verdict> steps = Lineage.reachable(verdicts.above(step), verdicts::above);
+        return steps.stream()
+                .flatMap(above -> removed(above)
+                        .filter(old -> old.key().equals(added.key()) && !isListedBelow(above, old))
+                        .filter(old -> steps.stream().noneMatch(each -> hasAlwaysExcluded(each, old)))
+                        .map(old -> new TestedValue(added.source(), old.key(), old.value(), true))
+                        .filter(value -> !isListedBelow(above, value)));
+    }
+
+    Set<Verdict> withAllAbove(Verdict step) {
+        return Lineage.reachable(List.of(step), verdicts::above);
+    }
+
+    /** The values that its {@code when} lists under keys that it did not test at that time. */
+    private Stream<TestedValue> addedSince(Verdict step, Instant since) {
+        if (!BranchRule.appliesTo(today(step))) {
+            return Stream.empty();
+        }
+        return changesAfter(step, since)
+                .filter(change -> change.before().isPresent() || change.action().equals(Change.CREATED))
+                .limit(1)
+                .flatMap(first -> BranchRule.listedValues(today(step))
+                        .filter(value -> first.before().stream().noneMatch(old -> testsKey(old.definition(), value))));
+    }
+
+    /** The values that it has listed under keys that it no longer tests. */
+    private Stream<TestedValue> removed(Verdict step) {
+        return retired(step).filter(value -> !testsKey(today(step), value));
     }
 
     private boolean isListedBelow(Verdict step, TestedValue value) {
@@ -114,17 +171,26 @@ final class ConditionHistory {
     }
 
     private Stream<Change> changesSinceStart(Verdict step) {
-        Optional<Instant> began = verdicts.firstJobs(step)
-                .flatMap(first -> first.runs().stream())
+        return start(step).stream().flatMap(since -> changesAfter(step, since));
+    }
+
+    /** Oldest first. */
+    private Stream<Change> changesAfter(Verdict step, Instant since) {
+        return changes.computeIfAbsent(step.job(), verdicts.source().archive()::changes).stream()
+                .filter(change -> change.at().isAfter(since));
+    }
+
+    /** When the pipeline began the work that this step belongs to. */
+    private Optional<Instant> start(Verdict step) {
+        return starts.computeIfAbsent(step, any -> firstStart(verdicts.firstJobs(step)));
+    }
+
+    private static Optional<Instant> firstStart(Stream<Verdict> steps) {
+        return steps.flatMap(step -> step.runs().stream())
                 .map(run -> run.run()
                         .map(own -> own.times().startedAt())
                         .orElse(run.stamp().at()))
                 .min(Comparator.naturalOrder());
-        return began.stream()
-                .flatMap(since -> changes
-                        .computeIfAbsent(step.job(), verdicts.source().archive()::changes)
-                        .stream()
-                        .filter(change -> change.at().isAfter(since)));
     }
 
     private JobDefinition today(Verdict step) {

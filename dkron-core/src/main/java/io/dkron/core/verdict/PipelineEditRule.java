@@ -338,7 +338,7 @@ final class PipelineEditRule {
     }
 
     /** Whether it waits for a step that has not been judged yet, and that no condition of its own would take. */
-    private boolean isRuledOutAbove(Verdict step) {
+    boolean isRuledOutAbove(Verdict step) {
         return Lineage.reachable(awaitedParents(step), this::awaitedParents).stream()
                 .anyMatch(parent -> !meetsSomeCondition(parent));
     }
@@ -375,7 +375,7 @@ final class PipelineEditRule {
             return false;
         }
         Set<String> removed =
-                history.removedAbove(step).map(BranchRule.TestedValue::digest).collect(Collectors.toSet());
+                history.lostInMoveTo(step).map(BranchRule.TestedValue::digest).collect(Collectors.toSet());
         return testedValues(verdicts.jobOf(step).definition(), step).stream()
                 .anyMatch(value -> !value.allowed() && removed.contains(value.digest()));
     }

@@ -535,7 +535,8 @@ class BranchGuardTest extends BranchFixture {
 
         assertThat(rerun(Rerun.NEW_RUN, "all")).doesNotContain("publish 03-02");
 
-        assertThat(verdict("publish")).isEqualTo("failed no-branch");
+        assertThat(verdict(to)).isEqualTo("failed no-branch");
+        assertThat(verdict("publish")).startsWith("failed");
     }
 
     @ParameterizedTest
