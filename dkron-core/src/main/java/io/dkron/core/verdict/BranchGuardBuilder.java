@@ -149,8 +149,11 @@ public final class BranchGuardBuilder {
             Entry entry = isNeeded(undone, path, before.isPresent())
                     ? entry(undone, path, before.orElse(Set.of()))
                     : entryOfUnreached(undone, path);
-            if (!entry.values().isEmpty()) {
-                (entry.atRisk() ? needed : unaffected).put(undone.job(), entry.values());
+            Set<String> keys = wholeKeys(undone, path);
+            Set<String> values = new HashSet<>(entry.values());
+            values.addAll(keys);
+            if (!values.isEmpty()) {
+                (entry.atRisk() || !keys.isEmpty() ? needed : unaffected).put(undone.job(), values);
             }
         }
         if (BranchGuard.of(needed).steps().size() < needed.size()) {
@@ -171,6 +174,15 @@ public final class BranchGuardBuilder {
 
     private boolean isReplaced(Set<Verdict> path) {
         return path.stream().anyMatch(step -> replaced.computeIfAbsent(step, edits::isReplaced));
+    }
+
+    /** The keys of which no value may leave the work out, since an edit has put them in its way. */
+    private Set<String> wholeKeys(Verdict work, Set<Verdict> path) {
+        Set<String> keys = new HashSet<>(history.keysInPlaceOfRemovedParent(work));
+        if (!work.runs().isEmpty()) {
+            keys.addAll(history.addedKeys(work, history.withAllAbove(work)));
+        }
+        return keys.isEmpty() || isReplaced(path) ? Set.of() : keys;
     }
 
     private Entry entry(Verdict work, Set<Verdict> path, Set<String> before) {
@@ -247,6 +259,14 @@ public final class BranchGuardBuilder {
                 before.stream().allMatch(isUnknown.or(known::contains).or(keys::contains));
         if (isSameInput) {
             before.stream().filter(isUnknown).forEach(values::add);
+        }
+        if (values.stream().anyMatch(isUnknown)) { // for a known value, isReplaced has decided this
+            above.stream()
+                    .filter(step -> !step.equals(work))
+                    .flatMap(fork -> history.takenOverBelow(fork, above))
+                    .map(TestedValue::digest)
+                    .filter(isUnknown)
+                    .forEach(values::remove);
         }
         return values;
     }

@@ -5,8 +5,11 @@ import io.dkron.core.chain.BranchRule.TestedValue;
 import io.dkron.core.history.Change;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Join;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.job.Need;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,19 +18,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** How edits have changed the conditions of steps since their work began, by the jobs' revisions (protocol P52). For one request. */
 final class ConditionHistory {
     private final VerdictReader verdicts;
+    private final StepHistory steps;
     private final Map<JobName, List<Change>> changes = new HashMap<>();
     private final Map<Verdict, List<TestedValue>> retired = new HashMap<>();
     private final Map<Verdict, Optional<Instant>> starts = new HashMap<>();
 
     ConditionHistory(VerdictReader verdicts) {
         this.verdicts = verdicts;
+        steps = new StepHistory(verdicts);
     }
 
     /** The job's definitions that were replaced after this work had begun. */
@@ -93,6 +97,62 @@ final class ConditionHistory {
     }
 
     /**
+     * The digests of the keys that decide whether the work's new or optional parents run, if an edit has removed the parent that led
+     * to it. The values that took the removed branch went with its definition.
+     */
+    Set<String> keysInPlaceOfRemovedParent(Verdict work) {
+        JobDefinition job = today(work);
+        List<JobDefinition> earlier = definitions(work).toList();
+        List<JobName> former = earlier.stream()
+                .flatMap(old -> old.parents().stream())
+                .filter(parent -> !job.parents().contains(parent))
+                .distinct()
+                .toList();
+        if (former.isEmpty()) {
+            return Set.of();
+        }
+        Set<JobName> above = withAllAbove(work).stream().map(Verdict::job).collect(Collectors.toSet());
+        if (former.stream().noneMatch(parent -> !above.contains(parent) && steps.mayHaveStarted(parent, work, above))) {
+            return Set.of();
+        }
+        ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());
+        return job.needs().stream()
+                .filter(need -> need.optional()
+                        || job.get(JobFields.JOIN) == Join.ANY
+                        || !earlier.stream().allMatch(old -> isRequired(old, need.job())))
+                .flatMap(need -> parents.last(need.job()).stream())
+                .flatMap(parent -> withAllAbove(parent).stream())
+                .flatMap(step -> BranchRule.listedValues(today(step)))
+                .map(TestedValue::keyDigest)
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean isRequired(JobDefinition job, JobName parent) {
+        return job.get(JobFields.JOIN) == Join.ALL
+                && job.needs().stream().anyMatch(need -> need.job().equals(parent) && !need.optional());
+    }
+
+    /** The values that take another branch below this fork for certain, and did not take it when the work began. */
+    Stream<TestedValue> takenOverBelow(Verdict fork, Set<Verdict> path) {
+        return verdicts.followers(fork)
+                .filter(branch -> !path.contains(branch) && branch.runs().isEmpty() && testsOneKey(today(branch)))
+                .filter(branch -> !wasCreated(branch) || !steps.mayBeRenamed(branch))
+                .flatMap(branch -> start(branch).stream()
+                        .flatMap(since -> firstEdit(branch, since))
+                        .flatMap(edit -> BranchRule.listedValues(today(branch))
+                                .filter(value -> edit.before().stream()
+                                        .map(Job::definition)
+                                        .allMatch(old -> excludes(old, value)))));
+    }
+
+    private static boolean testsOneKey(JobDefinition job) {
+        return job.needs().size() == 1
+                && job.needs().get(0).on() == Need.Outcome.SUCCESS
+                && job.needs().get(0).when().allowed().size() == 1
+                && !job.isSet(JobFields.WHEN);
+    }
+
+    /**
      * The values that a condition has lost while it moved down to this step, as the step would test them. It may read the
      * same key from another job now.
      */
@@ -121,11 +181,16 @@ final class ConditionHistory {
         if (!BranchRule.appliesTo(today(step))) {
             return Stream.empty();
         }
-        return changesAfter(step, since)
-                .filter(change -> change.before().isPresent() || change.action().equals(Change.CREATED))
-                .limit(1)
+        return firstEdit(step, since)
                 .flatMap(first -> BranchRule.listedValues(today(step))
                         .filter(value -> first.before().stream().noneMatch(old -> testsKey(old.definition(), value))));
+    }
+
+    /** The change that replaced the definition of that time, or that created the job later. */
+    private Stream<Change> firstEdit(Verdict step, Instant since) {
+        return changesAfter(step, since)
+                .filter(change -> change.before().isPresent() || change.action().equals(Change.CREATED))
+                .limit(1);
     }
 
     /** The values that it has listed under keys that it no longer tests. */
@@ -152,9 +217,11 @@ final class ConditionHistory {
     }
 
     private boolean hasAlwaysExcluded(Verdict step, TestedValue value) {
-        Predicate<JobDefinition> excludes =
-                job -> testsKey(job, value) && BranchRule.listedValues(job).noneMatch(value::equals);
-        return excludes.test(today(step)) && definitions(step).allMatch(excludes);
+        return excludes(today(step), value) && definitions(step).allMatch(old -> excludes(old, value));
+    }
+
+    private static boolean excludes(JobDefinition job, TestedValue value) {
+        return testsKey(job, value) && BranchRule.listedValues(job).noneMatch(value::equals);
     }
 
     private static boolean testsKey(JobDefinition job, TestedValue value) {

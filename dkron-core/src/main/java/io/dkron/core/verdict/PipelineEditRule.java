@@ -42,6 +42,7 @@ final class PipelineEditRule {
 
     private final VerdictReader verdicts;
     private final ConditionHistory history;
+    private final StepHistory steps;
     // Each branch of a fork asks about all its siblings.
     private final Map<Verdict, List<Verdict>> branchesByFork = new HashMap<>();
     private final Map<Verdict, Boolean> notTaken = new HashMap<>();
@@ -51,6 +52,7 @@ final class PipelineEditRule {
     PipelineEditRule(VerdictReader verdicts) {
         this.verdicts = verdicts;
         history = new ConditionHistory(verdicts);
+        steps = new StepHistory(verdicts);
     }
 
     ConditionHistory history() {
@@ -143,7 +145,8 @@ final class PipelineEditRule {
                                 .last(why.parents().get(0))
                                 .stream()
                                 .flatMap(this::branchesAfter))
-                .anyMatch(branch -> (branch.isAdded() ? !mayBeRenamed(branch) : wasNotTaken(branch)) && isOpen(branch));
+                .anyMatch(branch ->
+                        (branch.isAdded() ? !steps.mayBeRenamed(branch) : wasNotTaken(branch)) && isOpen(branch));
     }
 
     /** Whether no present value contradicts its {@code when}, or one that it has had since this work began. A key may be missing. */
@@ -419,7 +422,11 @@ final class PipelineEditRule {
      */
     private boolean isUntried(Verdict branch) {
         if (branch.isAdded()) {
-            return leadsToUndoneWork(branch) && !mayBeRenamed(branch);
+            return leadsToUndoneWork(branch) && !steps.mayBeRenamed(branch);
+        } else if (branch.state() == VerdictState.NOT_REACHED
+                && branch.runs().isEmpty()
+                && history.wasCreated(branch)) {
+            return !steps.mayBeRenamed(branch); // a later run of its parent has made it due
         }
         List<JobDefinition> earlier = history.conditions(branch).toList();
         boolean tookIt =
@@ -428,27 +435,6 @@ final class PipelineEditRule {
         return branch.isUntaken()
                 ? !(hasRun && tookIt)
                 : branch.state().needsRepair() && !earlier.isEmpty() && !tookIt && !hasRun;
-    }
-
-    /** Whether a step that ran after one of its parents, in any kept run of this work, was deleted since. */
-    private boolean mayBeRenamed(Verdict added) {
-        return verdicts.above(added).stream()
-                .anyMatch(parent -> Stream.concat(
-                                parent.chainRun().stream(),
-                                parent.runs().stream().map(OutcomeRecord::chain))
-                        .filter(id -> !id.isEmpty())
-                        .distinct()
-                        .flatMap(id -> verdicts.index().chainRun(id).stream())
-                        .flatMap(run -> verdicts.index().withSteps(run).steps().values().stream())
-                        .filter(step -> step.run().isPresent() && isDeleted(step))
-                        .flatMap(step -> step.needs().stream())
-                        .anyMatch(need -> need.job().equals(parent.job())));
-    }
-
-    private boolean isDeleted(ChainStep step) {
-        return find(step.job())
-                .filter(job -> job.state().uid().equals(step.uid()))
-                .isEmpty();
     }
 
     private boolean leadsToUndoneWork(Verdict added) {

@@ -7,15 +7,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.verdict.RepairPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An edit makes a step test a key that it did not test before, and the day's value for that key is unknown or newer than the step's run. */
+/** An edit puts a new condition in the way of undone work, and the day's value for its key is unknown or newer than the failure. */
 class AddedKeyTest extends BranchFixture {
     private static final String AFTER_EXTRACT = "'parent_job':'extract'";
 
@@ -44,15 +48,22 @@ class AddedKeyTest extends BranchFixture {
         chains.fail("extract", 1);
     }
 
+    private RepairPlan plan() {
+        return pipeline.plan(List.of("extract", "rates", "prices", "right", "left", "join"), 2, 2, Caller.SYSTEM);
+    }
+
     /** @return the jobs that ran, each of which has given this mode */
     private List<String> rerun(String how, String mode) {
         bench.pass(Duration.ofSeconds(2));
         switch (how) {
-            case "repair" ->
-                pipeline.commands(pipeline.plan(2, 2, Caller.SYSTEM)).forEach(Runnable::run);
+            case "repair" -> pipeline.commands(plan()).forEach(Runnable::run);
             case "backfill" -> pipeline.backfill("extract", 2, 2, "'chain':true");
             default -> pipeline.request("extract", RunInput.NONE.withAt(march(2, 2)));
         }
+        return finishAll(mode);
+    }
+
+    private List<String> finishAll(String mode) {
         List<String> ran = new ArrayList<>();
         bench.pass(Duration.ofSeconds(1));
         while (!bench.orders.isEmpty()) {
@@ -68,8 +79,7 @@ class AddedKeyTest extends BranchFixture {
             assertThat(rerun(how, "all")).doesNotContain("left");
             assertThat(pipeline.verdict("left", 2).state().isDone()).isFalse();
         }
-        assertThat(pipeline.plan(2, 2, Caller.SYSTEM).left())
-                .anyMatch(left -> left.why().contains("takes no branch"));
+        assertThat(plan().left()).anyMatch(left -> left.why().contains("takes no branch"));
         assertThat(rerun("run", "everything")).contains("left");
         assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
     }
@@ -217,6 +227,134 @@ class AddedKeyTest extends BranchFixture {
 
         assertThat(rerun("run", "all")).containsExactly("extract", "rates", "right");
         assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+    }
+
+    private static String afterOneOf(String... branches) {
+        return Stream.of(branches)
+                .map(branch -> "{'job':'" + branch + "','optional':true}")
+                .collect(Collectors.joining(",", "'needs':[", "]"));
+    }
+
+    private void failLeftOfTheFork() {
+        branches();
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.fail("left", 1);
+    }
+
+    private void runExtractAlone() {
+        bench.pass(Duration.ofSeconds(2));
+        pipeline.request("extract", RunInput.NONE.withAt(march(2, 2)).withAlone(true));
+        chains.succeed("extract", Map.of("mode", "all"));
+    }
+
+    private void assertJoinIsUndoneUntilTheNewValue(String how, String mode) {
+        for (int i = 0; i < 2; i++) {
+            assertThat(rerun(how, "all")).doesNotContain("join");
+            assertThat(pipeline.verdict("join", 2).state().isDone()).isFalse();
+        }
+        assertThat(rerun("run", mode)).endsWith("join");
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"repair, alone", "run, alone", "backfill, alone", "repair, failed", "run, failed", "run, expired"})
+    void p52AJoinStaysUndoneIfItsFailedBranchIsDeletedAndTheForkRunsAgain(String how, String between) {
+        failLeftOfTheFork();
+        edit("join", afterOneOf("right"));
+        bench.delete("left", false);
+        if (between.equals("failed")) {
+            failRerunAtExtract();
+        } else {
+            runExtractAlone();
+        }
+        if (between.equals("expired")) {
+            new StoreEditor(bench).expireChainRuns();
+        }
+
+        assertJoinIsUndoneUntilTheNewValue(how, "new");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"repair, false", "run, false", "backfill, false", "repair, true", "run, true"})
+    void p52AJoinStaysUndoneIfAllItsBranchesAreReplaced(String how, boolean alone) {
+        failLeftOfTheFork();
+        edit("rates", when("everything"));
+        edit("prices", when("new"));
+        edit("join", afterOneOf("rates", "prices"));
+        bench.delete("left", false);
+        bench.delete("right", false);
+        if (alone) {
+            runExtractAlone();
+        }
+
+        assertJoinIsUndoneUntilTheNewValue(how, "everything");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"repair", "run", "backfill"})
+    void p52AFailedStepStaysUndoneBelowAnInsertedFork(String how) {
+        failLeftBeforeRatesEnds();
+        edit("right", when("everything"));
+        edit("prices", when("new"));
+        edit("left", afterOneOf("right", "prices"));
+
+        assertUndoneUntilTheNewValue(how);
+    }
+
+    @Test
+    void aJoinIsLeftOutByAnotherValueIfTheDeletedBranchWasNotTaken() {
+        failLeftOfTheFork();
+        edit("join", afterOneOf("left"));
+        bench.delete("right", false);
+
+        assertThat(rerun("run", "none")).containsExactly("extract");
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+    }
+
+    @Test
+    void aForkBelowARenamedStepStillLeavesOutOneBranch() {
+        runs.save("extract", daily(2));
+        runs.save("rates", AFTER_EXTRACT);
+        runs.save("right", after("rates", "new"));
+        beginDay(AFTER_EXTRACT, after("rates", "all"));
+        chains.fail("rates", 1);
+        edit("prices", AFTER_EXTRACT);
+        edit("left", after("prices", "all"));
+        edit("right", after("prices", "new"));
+        bench.delete("rates", false);
+
+        assertThat(rerun("run", "all")).containsExactly("extract", "prices", "left");
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"repair, true", "run, true", "backfill, true", "repair, false", "run, false"})
+    void anotherBranchTakesOverTheValueAlsoIfTheForkHasFailedSince(String how, boolean editedFirst) {
+        failLeftOfTheFork();
+        if (!editedFirst) {
+            failRerunAtExtract();
+        }
+        edit("left", when("new"));
+        edit("right", when("all"));
+        if (editedFirst) {
+            failRerunAtExtract();
+        }
+
+        assertThat(rerun(how, "all")).containsExactly("extract", "right", "join");
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"repair", "run", "backfill"})
+    void anAddedBranchTakesOverTheValueAlsoIfTheForkRanAloneSince(String how) {
+        failLeftOfTheFork();
+        edit("left", when("everything"));
+        edit("rates", when("all"));
+        edit("join", afterOneOf("left", "right", "rates"));
+        runExtractAlone();
+
+        assertThat(rerun(how, "all")).endsWith("rates", "join");
+        assertThat(verdict("left")).isEqualTo("not_needed when");
     }
 
     @Test

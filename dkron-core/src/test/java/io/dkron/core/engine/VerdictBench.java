@@ -216,9 +216,14 @@ final class VerdictBench {
     }
 
     RepairPlan plan(int from, int to, Caller caller, VerdictState... included) {
+        return plan(JOBS, from, to, caller, included);
+    }
+
+    /** @param jobs each after its parents */
+    RepairPlan plan(List<String> jobs, int from, int to, Caller caller, VerdictState... included) {
         VerdictReader verdicts = reader.verdicts().reader();
         Map<Job, List<WorkUnit>> selected = new LinkedHashMap<>();
-        JOBS.stream()
+        jobs.stream()
                 .flatMap(name -> bench.find(name).stream())
                 .forEach(job -> selected.put(job, verdicts.units(job, march(from, 0), march(to, 23), 1_000)));
         return new RepairPlanner(verdicts, caller, Set.of(included), job -> false).plan(selected);
