@@ -147,7 +147,8 @@ public record StepReason(String code, List<JobName> parents, String note) {
                 + value + ", which takes no branch since the pipeline was edited; "
                 + (parents.isEmpty()
                         ? "fix the parameter or the conditions, and run the pipeline again"
-                        : "fix that job or the conditions, and resume from there");
+                        : "fix that job or the conditions, and resume from there")
+                + "; if the work is no longer needed, mark the step as done";
     }
 
     @Override
