@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -105,7 +106,8 @@ public final class ChainRunExplainer {
     }
 
     /**
-     * Why this caller's resume is refused: after an edit it would start no branch, and the undone work would count as done.
+     * Why this caller's resume is refused: after an edit it would start no branch, and the undone work would count as done, or it
+     * would skip an inserted job.
      *
      * @param records prepared, and with their results
      */
@@ -123,7 +125,21 @@ public final class ChainRunExplainer {
                         .filter(each -> each.isDeadEnd() && each.step().status().countsAsSuccess())
                         .findFirst()
                         .map(each -> each.step().job() + " would not run again, and nor would another branch: "
-                                + describe(each.why()) + ". Resume from a job above it."));
+                                + describe(each.why()) + ". Resume from a job above it."))
+                .or(() -> from.isPresent() ? Optional.empty() : skippedParent(records, plan));
+    }
+
+    private Optional<String> skippedParent(ChainRunRecords records, ResumePlan plan) {
+        Set<JobName> pipeline = Lineage.reachable(List.of(records.run().root()), jobs.dependents());
+        Predicate<JobName> lacksStep =
+                job -> pipeline.contains(job) && records.step(job).isEmpty();
+        return plan.restart().stream()
+                .flatMap(step -> jobs.of(step).stream())
+                .flatMap(job -> advisor.insteadOfSkipping(verdicts.of(job, records.run()), lacksStep).stream()
+                        .map(advice -> "The resume would start " + job.name()
+                                + " before a job that was inserted above it. To do that, name it with from (--from); "
+                                + advice))
+                .findFirst();
     }
 
     /** The same for marking this job as done. */

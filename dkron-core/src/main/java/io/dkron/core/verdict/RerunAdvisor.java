@@ -5,9 +5,11 @@ import io.dkron.core.access.Role;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Tells a caller which job has to run again if a stored result is of no use. It names only jobs that the caller may see. */
@@ -34,6 +36,23 @@ public final class RerunAdvisor {
     /** The same for the result of a failed run that is to count as done. */
     public Optional<String> insteadOfUsing(Verdict failed, ParentEnd end) {
         return edits.droppedByResultOf(failed, end).map(this::describe);
+    }
+
+    /**
+     * What to do instead of restarting this failed work, if an edit has inserted one of these jobs directly above it. The work would run
+     * before its new parent, and again after it. A job that may be a renamed one does not count, since its work is done.
+     */
+    public Optional<String> insteadOfSkipping(Verdict work, Predicate<JobName> skipped) {
+        Job job = verdicts.jobOf(work);
+        ParentVerdicts parents = verdicts.parentsOf(job, work.unit());
+        if (parents.added().map(Verdict::job).noneMatch(skipped) || edits.hasReplacedParent(job, work, parents)) {
+            return Optional.empty();
+        }
+        return Optional.of(readableRoot(work)
+                .filter(any -> work.unit().hasDefaults())
+                .map(root -> "to run both: dkron chain repair " + root.name() + " --from " + work.at() + " --to "
+                        + work.at())
+                .orElseGet(() -> howToRerun(work)));
     }
 
     String describe(PipelineEditRule.CutOff cut) {
@@ -64,10 +83,14 @@ public final class RerunAdvisor {
                         .orElseGet(() -> howToRerun(parent));
     }
 
-    private String howToRerun(Verdict work) {
+    private Optional<Job> readableRoot(Verdict work) {
         return verdicts.source().graph().roots(work.job()).stream()
                 .filter(root -> caller.may(Role.READ, root.definition()))
-                .findFirst()
+                .findFirst();
+    }
+
+    private String howToRerun(Verdict work) {
+        return readableRoot(work)
                 .map(root -> "to run the pipeline again: dkron job run " + root.name() + " --at " + work.at()
                         + parameters(root, work))
                 .orElse("the first job of the pipeline has to run again");

@@ -357,6 +357,36 @@ class AddedKeyTest extends BranchFixture {
         assertThat(verdict("left")).isEqualTo("not_needed when");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"'parent_job':'right'", "'needs':[{'job':'right','when':{'mode':'all'}}]"})
+    void aResumeThatWouldSkipAnInsertedParentIsRefusedAndNamesTheRepair(String left) {
+        failLeftBeforeRatesEnds();
+        edit("right", AFTER_EXTRACT);
+        edit("left", left);
+
+        assertThat(resumeRefusal(chains.newest()).orElseThrow())
+                .startsWith("The resume would start left before a job that was inserted above it.")
+                .endsWith("dkron chain repair extract --from 2026-03-02T02:00:00Z --to 2026-03-02T02:00:00Z");
+        assertThat(resumeRefusal(chains.newest(), "left")).isEmpty();
+        assertThat(resumeRefusal(chains.newest(), "extract")).isEmpty();
+        assertThat(rerun("repair", "all")).containsExactly("right", "left");
+    }
+
+    @Test
+    void aResumeDoesNotRepeatARenamedStep() {
+        beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
+        chains.succeed("rates");
+        chains.fail("left", 1);
+        edit("prices", AFTER_EXTRACT);
+        edit("left", "'parent_job':'prices'");
+        bench.delete("rates", false);
+
+        assertThat(resumeRefusal(chains.newest())).isEmpty();
+        pipeline.resume(chains.newest());
+
+        assertThat(finishAll("all")).containsExactly("left");
+    }
+
     @Test
     void aStepThatLostItsBranchCanBeMarkedAsDone() {
         failLeftBeforeRatesEnds();
