@@ -103,7 +103,8 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
                     .allMatch(run -> run.group() <= decision.end().group());
         }
         // If the conditions are met by now, that is the effect of an edit unless a parent has run since.
-        return (hasUntaken() || !waived.isEmpty())
+        // An added parent may be the untaken one under a new name.
+        return (hasUntaken() || !waived.isEmpty() || added().findAny().isPresent())
                 && (fulfilment() == Fulfilment.NOT_NEEDED
                         || (fulfilment() == Fulfilment.MET
                                 && met().flatMap(parent -> parent.run().stream())

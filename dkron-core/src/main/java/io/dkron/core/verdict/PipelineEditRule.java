@@ -240,15 +240,20 @@ final class PipelineEditRule {
         if (!verdict.state().needsRepair() || parents.added().findAny().isEmpty()) {
             return false;
         }
-        Stream<JobName> used =
-                verdict.run().stream().flatMap(run -> run.used().stream()).map(UsedRun::parent);
-        Stream<JobName> succeeded = verdict.chainRun().flatMap(verdicts.index()::chainRun).stream()
+        List<ChainStep> former = verdict.chainRun().flatMap(verdicts.index()::chainRun).stream()
                 .map(verdicts.index()::withSteps)
                 .flatMap(chain -> chain.stepOf(job).stream()
                         .flatMap(step -> step.needs().stream())
                         .flatMap(need -> Stream.ofNullable(chain.steps().get(need.job()))))
-                .filter(step -> step.status().countsAsSuccess())
-                .map(ChainStep::job);
+                .toList();
+        Stream<JobName> used = verdict.run().stream()
+                .flatMap(run -> run.used().stream())
+                .map(UsedRun::parent)
+                .filter(name -> former.stream()
+                        .noneMatch(
+                                step -> step.job().equals(name) && step.status().isNotNeeded()));
+        Stream<JobName> succeeded =
+                former.stream().filter(step -> step.status().countsAsSuccess()).map(ChainStep::job);
         return Stream.concat(used, succeeded).anyMatch(name -> find(name).isEmpty());
     }
 
@@ -422,7 +427,7 @@ final class PipelineEditRule {
      */
     private boolean isUntried(Verdict branch) {
         if (branch.isAdded()) {
-            return leadsToUndoneWork(branch) && !steps.mayBeRenamed(branch);
+            return isRunByRepair(branch) && !steps.mayBeRenamed(branch);
         } else if (branch.state() == VerdictState.NOT_REACHED
                 && branch.runs().isEmpty()
                 && history.wasCreated(branch)) {
@@ -437,8 +442,17 @@ final class PipelineEditRule {
                 : branch.state().needsRepair() && !earlier.isEmpty() && !tookIt && !hasRun;
     }
 
-    private boolean leadsToUndoneWork(Verdict added) {
-        return verdicts.withAllBelow(verdicts.jobOf(added), added.unit())
+    /** A repair runs an added job only if undone work follows it directly, or through other added jobs. */
+    private boolean isRunByRepair(Verdict added) {
+        return Lineage.reachable(
+                        List.of(added),
+                        each -> each.isAdded() ? verdicts.followers(each).toList() : List.of())
+                .stream()
+                .anyMatch(each -> each.state().needsRepair());
+    }
+
+    private boolean leadsToUndoneWork(Verdict step) {
+        return verdicts.withAllBelow(verdicts.jobOf(step), step.unit())
                 .anyMatch(each -> each.state().needsRepair());
     }
 

@@ -372,6 +372,76 @@ class AddedKeyTest extends BranchFixture {
         assertThat(rerun("repair", "all")).containsExactly("right", "left");
     }
 
+    /** The untaken branch is {@code rates}, then {@code right}. */
+    private void beginForkWithALongBranch() {
+        runs.save("extract", daily(2));
+        runs.save("left", when("all"));
+        runs.save("rates", when("new"));
+        runs.save("right", "'parent_job':'rates'");
+        runs.save("join", afterOneOf("left", "right"));
+        passUntil(2, 2);
+        chains.succeed("extract", Map.of("mode", "all"));
+    }
+
+    private void renameRates(String mode) {
+        edit("prices", when(mode));
+        edit("right", "'parent_job':'prices'");
+        bench.delete("rates", false);
+    }
+
+    @Test
+    void renamingAnUntakenStepLeavesADoneDayDone() {
+        beginForkWithALongBranch();
+        finishAll("all");
+        renameRates("new");
+
+        assertThat(verdict("right")).isEqualTo("not_needed when");
+        assertThat(plan().left()).isEmpty();
+        assertThat(plan().starts()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"repair, false", "run, false", "backfill, false", "repair, true"})
+    void renamingAnUntakenStepDoesNotBlockTheOtherBranch(String how, boolean alone) {
+        beginForkWithALongBranch();
+        chains.fail("left", 1);
+        renameRates("new");
+        if (alone) {
+            runExtractAlone();
+        }
+
+        assertThat(rerun(how, "all")).endsWith("left", "join");
+        assertThat(verdict("right")).isEqualTo("not_needed when");
+        assertThat(plan().left()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"run", "backfill"})
+    void p52ARenamedUntakenStepThatTakesOverTheValueRunsWithItsFollowers(String how) {
+        beginForkWithALongBranch();
+        chains.fail("left", 1);
+        renameRates("all");
+        edit("left", when("everything"));
+
+        assertThat(plan().left()).anyMatch(left -> left.why().endsWith("--from extract"));
+        assertThat(rerun("repair", "all")).isEmpty();
+        assertThat(verdict("left")).isEqualTo("failed");
+        assertThat(rerun(how, "all")).containsExactly("extract", "prices", "right", "join");
+    }
+
+    @Test
+    void aFailedJoinIsRepairedAfterItsUntakenBranchWasRenamed() {
+        branches();
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.succeed("left");
+        chains.fail("join", 1);
+        edit("prices", when("new"));
+        edit("join", afterOneOf("left", "prices"));
+        bench.delete("right", false);
+
+        assertThat(rerun("repair", "all")).containsExactly("join");
+    }
+
     @Test
     void aResumeDoesNotRepeatARenamedStep() {
         beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
