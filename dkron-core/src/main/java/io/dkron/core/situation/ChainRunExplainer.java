@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -130,15 +129,14 @@ public final class ChainRunExplainer {
     }
 
     private Optional<String> skippedParent(ChainRunRecords records, ResumePlan plan) {
-        Set<JobName> pipeline = Lineage.reachable(List.of(records.run().root()), jobs.dependents());
-        Predicate<JobName> lacksStep =
-                job -> pipeline.contains(job) && records.step(job).isEmpty();
         return plan.restart().stream()
-                .flatMap(step -> jobs.of(step).stream())
-                .flatMap(job -> advisor.insteadOfSkipping(verdicts.of(job, records.run()), lacksStep).stream()
-                        .map(advice -> "The resume would start " + job.name()
+                .flatMap(step -> jobs
+                        .of(step)
+                        .flatMap(job -> advisor.insteadOfSkippingParent(verdicts.of(job, records.run()), step.needs()))
+                        .map(advice -> "The resume would start " + step.job()
                                 + " before a job that was inserted above it. To do that, name it with from (--from); "
-                                + advice))
+                                + advice)
+                        .stream())
                 .findFirst();
     }
 

@@ -5,12 +5,12 @@ import io.dkron.core.access.Role;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
-import io.dkron.core.job.JobName;
+import io.dkron.core.job.Need;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Tells a caller which job has to run again if a stored result is of no use. It names only jobs that the caller may see. */
 public final class RerunAdvisor {
@@ -39,13 +39,20 @@ public final class RerunAdvisor {
     }
 
     /**
-     * What to do instead of restarting this failed work, if an edit has inserted one of these jobs directly above it. The work would run
-     * before its new parent, and again after it. A job that may be a renamed one does not count, since its work is done.
+     * What to do instead of restarting this work, if an edit has given it a parent that has yet to do its own. The work would run
+     * before that parent, and again after it. A job that may be a renamed one does not count, since its work is done.
+     *
+     * @param needs those that its step was started with
      */
-    public Optional<String> insteadOfSkipping(Verdict work, Predicate<JobName> skipped) {
+    public Optional<String> insteadOfSkippingParent(Verdict work, List<Need> needs) {
         Job job = verdicts.jobOf(work);
         ParentVerdicts parents = verdicts.parentsOf(job, work.unit());
-        if (parents.added().map(Verdict::job).noneMatch(skipped) || edits.hasReplacedParent(job, work, parents)) {
+        Stream<Verdict> undone = parents.fulfilment() == ParentVerdicts.Fulfilment.BROKEN
+                ? parents.all().filter(parent -> parent.state().needsRepair())
+                : Stream.empty();
+        boolean skips = Stream.concat(parents.added(), undone)
+                .anyMatch(parent -> needs.stream().noneMatch(need -> need.job().equals(parent.job())));
+        if (!skips || edits.hasReplacedParent(job, work, parents)) {
             return Optional.empty();
         }
         return Optional.of(readableRoot(work)

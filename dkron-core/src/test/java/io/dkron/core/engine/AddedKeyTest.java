@@ -372,6 +372,32 @@ class AddedKeyTest extends BranchFixture {
         assertThat(rerun("repair", "all")).containsExactly("right", "left");
     }
 
+    @Test
+    void aResumeStaysRefusedWhileTheInsertedParentHasFailed() {
+        failLeftBeforeRatesEnds();
+        ChainRun first = chains.newest();
+        edit("right", AFTER_EXTRACT);
+        edit("left", "'parent_job':'right'");
+        pipeline.commands(plan()).forEach(Runnable::run);
+        chains.fail("right", 1);
+
+        assertThat(resumeRefusal(first).orElseThrow()).contains("dkron chain repair extract");
+        assertThat(rerun("repair", "all")).containsExactly("right", "left");
+    }
+
+    @Test
+    void aResumeThatWouldSkipANewFirstJobIsRefused() {
+        runs.save("rates", daily(2));
+        runs.save("left", "'parent_job':'rates'");
+        passUntil(2, 2);
+        chains.fail("rates", 1);
+        edit("extract", daily(2));
+        edit("rates", AFTER_EXTRACT);
+
+        assertThat(resumeRefusal(chains.newest()).orElseThrow()).contains("dkron chain repair extract");
+        assertThat(rerun("repair", "all")).containsExactly("extract", "rates", "left");
+    }
+
     /** The untaken branch is {@code rates}, then {@code right}. */
     private void beginForkWithALongBranch() {
         runs.save("extract", daily(2));
