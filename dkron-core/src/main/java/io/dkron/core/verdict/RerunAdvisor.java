@@ -56,7 +56,7 @@ public final class RerunAdvisor {
             return Optional.empty();
         }
         return Optional.of(readableRoot(work)
-                .filter(any -> work.unit().hasDefaults())
+                .filter(any -> work.unit().variant().isEmpty())
                 .map(root -> "to run both: dkron chain repair " + root.name() + " --from " + work.at() + " --to "
                         + work.at())
                 .orElseGet(() -> howToRerun(work)));

@@ -398,6 +398,21 @@ class AddedKeyTest extends BranchFixture {
         assertThat(rerun("repair", "all")).containsExactly("extract", "rates", "left");
     }
 
+    @Test
+    void theRefusalNamesTheRepairAlsoWithoutASchedule() {
+        runs.save("extract");
+        runs.save("left", AFTER_EXTRACT);
+        passUntil(2, 2);
+        pipeline.request("extract", RunInput.NONE);
+        chains.succeed("extract");
+        chains.fail("left", 1);
+        edit("right", AFTER_EXTRACT);
+        edit("left", "'parent_job':'right'");
+
+        assertThat(resumeRefusal(chains.newest()).orElseThrow()).contains("dkron chain repair extract");
+        assertThat(rerun("repair", "all")).containsExactly("right", "left");
+    }
+
     /** The untaken branch is {@code rates}, then {@code right}. */
     private void beginForkWithALongBranch() {
         runs.save("extract", daily(2));
