@@ -92,6 +92,11 @@ public record ChainStep(
                         .contains(state());
     }
 
+    /** Whether it was not reached since something went wrong above it. */
+    public boolean isBlockedByFailure() {
+        return state() == StepState.NOT_REACHED && reason.code().equals(StepReason.CONDITION) && !status.isNotNeeded();
+    }
+
     /** Whether somebody has marked its failure as done. */
     public boolean isMarked() {
         return reason.code().equals(StepReason.MARKED);
@@ -167,6 +172,10 @@ public record ChainStep(
 
     public ChainStep withJoined(Map<JobName, ParentEnd> ends) {
         return new ChainStep(job, uid, needs, status, reason, run, new TreeMap<>(ends), followersDue, unit);
+    }
+
+    public ChainStep withNeeds(List<Need> parents) {
+        return new ChainStep(job, uid, parents, status, reason, run, joined, followersDue, unit);
     }
 
     public ChainStep withUnit(WorkUnit work) {

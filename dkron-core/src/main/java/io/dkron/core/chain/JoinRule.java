@@ -73,6 +73,15 @@ public final class JoinRule {
         return new JoinRule(needs, moved, ends);
     }
 
+    /** This rule if the ends of these parents come from other chain runs, in place of those that they have here. */
+    public JoinRule deferring(Set<JobName> parents) {
+        Map<JobName, Position> moved = new HashMap<>(positions);
+        Map<JobName, ParentEnd> own = new HashMap<>(ends);
+        parents.forEach(parent -> moved.put(parent, Position.DEFERRED));
+        own.keySet().removeAll(parents);
+        return new JoinRule(needs, moved, own);
+    }
+
     /**
      * Judges {@code on} and {@code optional}. If that lets the job start, {@link BranchRule} has the last word.
      *

@@ -47,10 +47,7 @@ public final class ChainResumer {
         this.chains = chains;
         this.joins = joins;
         this.feature = feature;
-        lookup = new ResumePlan.JobLookup(
-                name -> jobs.find(name).map(JobEntry::job),
-                jobs::childrenOf,
-                job -> jobs.find(job.name()).filter(jobs::isSuspended).isPresent());
+        lookup = new ParentLocator(jobs).lookup();
     }
 
     /** Whether the chain run is running, or went on after these records were read. */

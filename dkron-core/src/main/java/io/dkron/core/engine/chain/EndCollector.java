@@ -24,11 +24,17 @@ record EndCollector(PendingJoins pending, PeriodRegistry periods, InputResolver 
                         end -> end.at().filter(before.range().from()::isAfter).isPresent()));
         pending.set(arrival.job(), left);
         ends.putAll(before.ends());
-        Map<JobName, ParentEnd> own = new TreeMap<>(arrival.own());
-        own.entrySet()
+        return withOwn(arrival.job(), before.withEnds(ends), arrival.own());
+    }
+
+    /** The record with the ends of one chain run, except for those that a later run has overtaken. */
+    PeriodJoin withOwn(JobEntry job, PeriodJoin before, Map<JobName, ParentEnd> own) {
+        Map<JobName, ParentEnd> kept = before.ends();
+        Map<JobName, ParentEnd> newer = new TreeMap<>(own);
+        newer.entrySet()
                 .removeIf(
-                        end -> ends.containsKey(end.getKey()) && end.getValue().isOvertakenBy(ends.get(end.getKey())));
-        return before.withEnds(merged(arrival.job(), ends, own));
+                        end -> kept.containsKey(end.getKey()) && end.getValue().isOvertakenBy(kept.get(end.getKey())));
+        return before.withEnds(merged(job, kept, newer));
     }
 
     Map<JobName, ParentEnd> merged(JobEntry job, Map<JobName, ParentEnd> earlier, Map<JobName, ParentEnd> later) {

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Chooses the ends from other chain runs by which a job is judged, and keeps those of this one for them (protocol P39): by the
@@ -96,16 +97,22 @@ final class JoinCoordinator {
     }
 
     /** Writes in the present step, which must also store the verdict. */
-    JoinDecision judge(OpenChainRun chain, JobEntry job, JoinRule rule, Map<JobName, ParentEnd> joined, Instant now) {
+    JoinDecision judge(
+            OpenChainRun chain, JobEntry job, JoinRule bySteps, Map<JobName, ParentEnd> joined, Instant now) {
+        Set<JobName> reachedSince = reachedElsewhere(chain, job);
+        JoinRule rule = bySteps.deferring(reachedSince);
         JoinRule.Verdict alone = rule.judge(job.definition().get(JobFields.JOIN), joined);
         boolean hasPeriod = job.definition().isSet(JobFields.JOIN_PERIOD)
                 && alone.state() != StepState.WAITING
                 && !alone.ends().isEmpty()
                 && !alone.reason().code().equals(StepReason.CANCELLED);
         if (!hasPeriod && !alone.spansChainRuns()) {
+            keepForRound(chain, job, alone);
             return new JoinDecision(alone);
         }
-        JoinArrival arrival = new JoinArrival(chain, job, rule, inputs.exported(chain, job), joined, now);
+        Map<JobName, ParentEnd> own = inputs.exported(chain, job);
+        own.keySet().removeAll(reachedSince);
+        JoinArrival arrival = new JoinArrival(chain, job, rule, own, joined, now);
         if (hasPeriod) {
             return byPeriod.judge(arrival);
         }
@@ -113,6 +120,37 @@ final class JoinCoordinator {
         return rounds.flatMap(found -> byRound(job, found))
                 .map(joiner -> joiner.judge(arrival))
                 .orElseGet(() -> new LatestJoiner(jobs, pending, collector).judge(arrival, alone, rounds));
+    }
+
+    /** The parents that a failure in another chain run kept from running here, and that have succeeded there since. */
+    private Set<JobName> reachedElsewhere(OpenChainRun chain, JobEntry job) {
+        if (!periods.hasRecords(job.name())) {
+            return Set.of();
+        }
+        ParentLocator locator = new ParentLocator(jobs);
+        return job.definition().parents().stream()
+                .filter(parent -> chain.step(parent)
+                        .filter(ChainStep::isBlockedByFailure)
+                        .flatMap(any -> recordOf(chain, job))
+                        .map(join -> join.ends().get(parent))
+                        .filter(end -> end.countsAsSuccess() && locator.followsAllAbove(chain, parent, end.group()))
+                        .isPresent())
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * A job below a join of two first jobs can have all its ends in one chain run. Its round needs them all the same, since the
+     * other chain run may judge the job again, and since a start takes its results from there.
+     */
+    private void keepForRound(OpenChainRun chain, JobEntry job, JoinRule.Verdict verdict) {
+        boolean isBlocked = verdict.reason().code().equals(StepReason.CONDITION) && !verdict.isNotNeeded();
+        if (job.definition().needs().size() > 1
+                && job.definition().get(JobFields.JOIN) == Join.ALL
+                && (isBlocked || (verdict.state() == StepState.READY && periods.hasRecords(job.name())))) {
+            roundsOf(job, chains.namerOf(chain.run(), job.job()))
+                    .flatMap(rounds -> byRound(job, rounds))
+                    .ifPresent(joiner -> joiner.keep(chain, job, inputs.exported(chain, job), !isBlocked));
+        }
     }
 
     private Optional<RoundRule> roundsOf(JobEntry job, UnitNamer namer) {

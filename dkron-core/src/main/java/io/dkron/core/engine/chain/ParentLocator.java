@@ -4,7 +4,9 @@ import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.JoinRule.Position;
 import io.dkron.core.chain.ParentEnd;
+import io.dkron.core.chain.ResumePlan;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
@@ -53,6 +55,22 @@ record ParentLocator(Jobs jobs) {
             return Position.PENDING;
         }
         return Collections.disjoint(above, withAncestors(chain.run().root())) ? Position.INDEPENDENT : Position.ABSENT;
+    }
+
+    /** Whether that run of the job began after all steps above it, none of which has gone wrong in this chain run. */
+    boolean followsAllAbove(OpenChainRun chain, JobName job, long group) {
+        return withAncestors(job).stream()
+                .flatMap(above -> chain.step(above).stream())
+                .allMatch(step -> step.status().countsAsSuccess()
+                        ? step.run().filter(run -> run.group() >= group).isEmpty()
+                        : step.isUnreached());
+    }
+
+    ResumePlan.JobLookup lookup() {
+        return new ResumePlan.JobLookup(
+                name -> jobs.find(name).map(JobEntry::job),
+                jobs::childrenOf,
+                job -> jobs.find(job.name()).filter(jobs::isSuspended).isPresent());
     }
 
     Set<JobName> withAncestors(JobName job) {

@@ -2,14 +2,17 @@ package io.dkron.core.engine.chain;
 
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.JoinRule;
+import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.PeriodJoin;
 import io.dkron.core.chain.RoundRule;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /** Joins the runs of independent parents whose schedules have equal intervals, by the rounds that this root opens. */
@@ -33,8 +36,7 @@ record RoundJoiner(
         }
         PeriodJoin before = stored.filter(join ->
                         !join.joined() || run.resumes() > 0) // a resume repeats the join, whichever parent ended last
-                .orElseGet(() -> PeriodJoin.empty(
-                                arrival.job().job(), range, chains.dateOfJoin(arrival.chain(), arrival.job()))
+                .orElseGet(() -> emptyRecord(arrival.chain(), arrival.job())
                         .withDeadline(stored.isPresent() ? Optional.empty() : deadline(arrival, range)));
         PeriodJoin after = collector.add(
                 arrival,
@@ -60,9 +62,26 @@ record RoundJoiner(
                 false);
     }
 
+    /**
+     * Stores the ends of a job that was judged by this chain run alone. A new record has no deadline, since no parent is awaited.
+     *
+     * @param starts whether the job starts with them
+     */
+    void keep(OpenChainRun chain, JobEntry job, Map<JobName, ParentEnd> own, boolean starts) {
+        if (own.values().stream().allMatch(end -> end.variant().isEmpty())) {
+            PeriodJoin before = find(chain, job).orElseGet(() -> emptyRecord(chain, job));
+            PeriodJoin after = collector.withOwn(job, before, own);
+            periods.put(starts ? after.asJoined() : after);
+        }
+    }
+
+    private PeriodJoin emptyRecord(OpenChainRun chain, JobEntry job) {
+        return PeriodJoin.empty(job.job(), rangeOf(chain.run()), chains.dateOfJoin(chain, job));
+    }
+
     /** The record of the job's round that the chain run belongs to. */
     Optional<PeriodJoin> find(OpenChainRun chain, JobEntry job) {
-        PeriodJoin like = PeriodJoin.empty(job.job(), rangeOf(chain.run()), chains.dateOfJoin(chain, job));
+        PeriodJoin like = emptyRecord(chain, job);
         return periods.find(like)
                 .or(() -> chain.run().root().equals(opener.name()) ? Optional.empty() : periods.round(job, like));
     }
