@@ -115,7 +115,7 @@ public record StepReason(String code, List<JobName> parents, String note) {
             case OUTDATED -> "it has not run since its parents ran again; a resume runs it";
             case MARKED -> "it failed, and was marked as done" + (note.isEmpty() ? "" : " " + note);
             case NO_TIMEZONE -> "it has join_period, but its parents share no time zone; set its timezone";
-            case ADDED -> "it was added after its parents had ended; a resume runs it, and repeats the jobs below it";
+            case ADDED -> "it was added after its parents had ended; a resume runs it and the jobs below it";
             case WHEN -> describeValue(names);
             case MISSING_KEY ->
                 "the result of " + names + " lacks " + (note.isEmpty() ? "a key" : "the key " + note)

@@ -1,6 +1,7 @@
 package io.dkron.core.situation;
 
 import io.dkron.core.backfill.BackfillHistory;
+import io.dkron.core.chain.AddedJobRule;
 import io.dkron.core.chain.BlockerRule;
 import io.dkron.core.chain.BranchReviewer;
 import io.dkron.core.chain.ChainRun;
@@ -16,6 +17,7 @@ import io.dkron.core.job.Lineage;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.verdict.RerunAdvisor;
 import io.dkron.core.verdict.ResumePreparer;
+import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.core.verdict.VerdictState;
 import java.util.ArrayList;
@@ -73,6 +75,16 @@ public final class ChainRunExplainer {
                 .toList();
     }
 
+    /** The new parents that this caller's resume starts a step without. @param records prepared */
+    public List<String> newParentWarnings(ChainRunRecords records, Optional<JobName> from) {
+        AddedJobRule added = new AddedJobRule(records.steps(), jobs);
+        return plan(records, from).restart().stream()
+                .filter(step -> !step.isUnjudged() && !added.newParents(step).isEmpty())
+                .map(step -> step.job() + " starts with the results of its former parents, and without "
+                        + facts.names(added.newParents(step)))
+                .toList();
+    }
+
     /** A step that a resume will not start. @param taken the branches that run instead */
     private record Unstarted(ChainStep step, StepReason why, List<ChainStep> taken) {
         boolean isDeadEnd() {
@@ -125,19 +137,39 @@ public final class ChainRunExplainer {
                         .findFirst()
                         .map(each -> each.step().job() + " would not run again, and nor would another branch: "
                                 + describe(each.why()) + ". Resume from a job above it."))
-                .or(() -> from.isPresent() ? Optional.empty() : skippedParent(records, plan));
+                .or(() -> from.isPresent() ? Optional.empty() : refusalForAddedJob(records, plan))
+                .or(() -> from.isEmpty() && plan.restart().isEmpty()
+                        ? adviceForReplacedStep(records.run(), restarted)
+                        : Optional.empty());
     }
 
-    private Optional<String> skippedParent(ChainRunRecords records, ResumePlan plan) {
+    private Optional<String> refusalForAddedJob(ChainRunRecords records, ResumePlan plan) {
+        AddedJobRule added = new AddedJobRule(records.steps(), jobs);
         return plan.restart().stream()
-                .flatMap(step -> jobs
-                        .of(step)
-                        .flatMap(job -> advisor.insteadOfSkippingParent(verdicts.of(job, records.run()), step.needs()))
-                        .map(advice -> "The resume would start " + step.job()
-                                + " before a job that was inserted above it. To do that, name it with from (--from); "
-                                + advice)
-                        .stream())
+                .flatMap(step -> jobs.of(step).flatMap(job -> refusalToStart(job, step, records.run(), added)).stream())
                 .findFirst();
+    }
+
+    private Optional<String> refusalToStart(Job job, ChainStep step, ChainRun run, AddedJobRule added) {
+        Verdict work = verdicts.of(job, run);
+        if (step.reason().code().equals(StepReason.ADDED) && added.mayBeRenamed(job)) {
+            return Optional.of("The resume would start " + step.job()
+                    + ", which may be a renamed step whose work is done; " + advisor.howToRepair(work, true));
+        }
+        return advisor.insteadOfSkippingParent(work, added.newParents(step), added.deletedAbove(step))
+                .map(advice -> "The resume would start " + step.job()
+                        + " before a job that was inserted above it. To do that, name it with from (--from); "
+                        + advice);
+    }
+
+    /** A resume finds nothing to start if the failed step was renamed. */
+    private Optional<String> adviceForReplacedStep(ChainRun run, List<ChainStep> undone) {
+        return undone.stream()
+                .filter(step -> step.state() == StepState.NOT_REACHED)
+                .flatMap(step ->
+                        jobs.of(step).stream().flatMap(job -> advisor.forAddedParent(verdicts.of(job, run)).stream()))
+                .findFirst()
+                .map(advice -> "Undone work follows a job that was added after this chain run; " + advice);
     }
 
     /** The same for marking this job as done. */

@@ -64,13 +64,17 @@ final class ChainRunChooser {
                 .map(index::withSteps)
                 .filter(chain -> chain.stepOf(job).isPresent()
                         && verdicts.of(job, chain.run()).unit().equals(verdict.unit())
-                        && fitting.computeIfAbsent(chain.run().id(), any -> fitsPipeline(chain)))
+                        && fits(chain))
                 .max(Comparator.comparing(
                                 (ChainRunSteps chain) -> chosen.test(chain.run().id()))
                         .thenComparing(chain -> chain.steps().values().stream().anyMatch(ChainStep::isEntryPoint))
                         .thenComparing(chain ->
                                 !chain.stepOf(job).orElseThrow().reason().code().equals(StepReason.LATER_INSTANT))
                         .thenComparing(chain -> chain.run().startedAt()));
+    }
+
+    private boolean fits(ChainRunSteps chain) {
+        return fitting.computeIfAbsent(chain.run().id(), any -> fitsPipeline(chain));
     }
 
     /** Whether its jobs still follow the same parents, and have no further followers. An open one is never replaced. */
@@ -92,7 +96,7 @@ final class ChainRunChooser {
                                         .orElse(true)));
     }
 
-    /** Whether a backfill would give the first job's unit the same name, date, parameters, periods and rounds. */
+    /** Whether a backfill would give the first job's unit the same name, date, parameters, periods and rounds, and reach its joins. */
     boolean suitsBackfill(Job job, Verdict verdict) {
         WorkUnit unit = verdict.unit();
         JobOutcomes own = index.of(job);
@@ -106,7 +110,31 @@ final class ChainRunChooser {
                         .filter(each -> each.definition().hasParents() && !UnitNamer.inherits(each))
                         .allMatch(join ->
                                 index.namerBeforeEdit(index.of(join), job, unit).isEmpty())
-                && paramsOf(job, verdict).equals(Optional.of(defaults));
+                && paramsOf(job, verdict).equals(Optional.of(defaults))
+                && haveOthersArrived(job, unit);
+    }
+
+    /**
+     * Whether the joins below have the results of what the other first jobs have run. A backfill brings none, and a chain run has left
+     * its results only for the steps that it deferred.
+     */
+    private boolean haveOthersArrived(Job root, WorkUnit unit) {
+        return verdicts.withAllBelow(root, unit)
+                .filter(each -> verdicts.jobOf(each).definition().parents().size() > 1)
+                .allMatch(join -> verdicts.firstJobs(join)
+                        .filter(first -> !first.job().equals(root.name())
+                                && !first.runs().isEmpty())
+                        .allMatch(first -> first.chainRun()
+                                .flatMap(index::chainRun)
+                                .map(index::withSteps)
+                                .filter(chain -> fits(chain) && !isUnreached(join, chain))
+                                .isPresent()));
+    }
+
+    private static boolean isUnreached(Verdict join, ChainRunSteps chain) {
+        return Optional.ofNullable(chain.steps().get(join.job()))
+                .filter(step -> step.state() == StepState.NOT_REACHED)
+                .isPresent();
     }
 
     /** Those of its last run, or the defaults if it has had none. Empty if they are not kept. */

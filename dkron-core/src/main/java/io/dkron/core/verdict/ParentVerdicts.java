@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -150,14 +151,19 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
         return each.iterator().next();
     }
 
-    /** Whether a parent keeps the job from starting, even if all these succeed. */
-    boolean staysBrokenWithout(Set<Verdict> repaired) {
+    /**
+     * Whether a parent keeps the job from starting, even if all these succeed.
+     *
+     * @param mayHaveSucceeded whether the job's period or round may still have a success of this unknown parent
+     */
+    boolean staysBrokenWithout(Set<Verdict> repaired, Predicate<Verdict> mayHaveSucceeded) {
         return !needsAny()
                 && job.definition().needs().stream()
                         .anyMatch(need -> last(need.job())
                                 .filter(parent -> !repaired.contains(parent)
                                         && !parent.state().isUnderWay())
                                 .filter(parent -> parent.isAdded()
+                                        || (parent.state() == VerdictState.UNKNOWN && !mayHaveSucceeded.test(parent))
                                         || Set.of(Fulfilment.BROKEN, Fulfilment.CANCELLED)
                                                 .contains(fulfilment(need, parent)))
                                 .isPresent());

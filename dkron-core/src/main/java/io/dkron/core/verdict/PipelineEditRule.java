@@ -1,7 +1,6 @@
 package io.dkron.core.verdict;
 
 import io.dkron.core.chain.BranchRule;
-import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
@@ -235,26 +234,25 @@ final class PipelineEditRule {
         return Optional.empty();
     }
 
-    /** Whether a parent that had succeeded for this undone work was deleted, and a new one stands above it, as after a rename. */
-    boolean hasReplacedParent(Job job, Verdict verdict, ParentVerdicts parents) {
+    /** Whether a new job above this undone work may stand in place of a deleted one that had succeeded, as after a rename. */
+    boolean hasReplacedParent(Verdict verdict, ParentVerdicts parents) {
         if (!verdict.state().needsRepair() || parents.added().findAny().isEmpty()) {
             return false;
         }
-        List<ChainStep> former = verdict.chainRun().flatMap(verdicts.index()::chainRun).stream()
-                .map(verdicts.index()::withSteps)
-                .flatMap(chain -> chain.stepOf(job).stream()
-                        .flatMap(step -> step.needs().stream())
-                        .flatMap(need -> Stream.ofNullable(chain.steps().get(need.job()))))
-                .toList();
-        Stream<JobName> used = verdict.run().stream()
-                .flatMap(run -> run.used().stream())
-                .map(UsedRun::parent)
-                .filter(name -> former.stream()
-                        .noneMatch(
-                                step -> step.job().equals(name) && step.status().isNotNeeded()));
-        Stream<JobName> succeeded =
-                former.stream().filter(step -> step.status().countsAsSuccess()).map(ChainStep::job);
-        return Stream.concat(used, succeeded).anyMatch(name -> find(name).isEmpty());
+        Stream<JobName> used =
+                verdict.run().stream().flatMap(run -> run.used().stream()).map(UsedRun::parent);
+        Stream<JobName> former = history.definitions(verdict).limit(1).flatMap(old -> old.parents().stream());
+        return Stream.concat(used, former).anyMatch(parent -> steps.isDeletedSuccess(parent, verdict))
+                || withAddedAbove(parents.added().toList()).stream().anyMatch(steps::mayRepeatSuccess);
+    }
+
+    /** These jobs, and the added ones that have to run before them. */
+    Set<Verdict> withAddedAbove(List<Verdict> work) {
+        return Lineage.reachable(
+                work,
+                each -> verdicts.parentsOf(verdicts.jobOf(each), each.unit())
+                        .added()
+                        .toList());
     }
 
     private static Optional<CutOff> byResults(Verdict verdict, Stream<Verdict> deadEnds) {
@@ -471,9 +469,5 @@ final class PipelineEditRule {
         return job.definition().needs().stream()
                 .filter(need -> need.job().equals(parent.job()) && need.on() == Need.Outcome.SUCCESS)
                 .anyMatch(need -> !hasOtherWay || !(need.optional() || ParentVerdicts.needsAny(job)));
-    }
-
-    private Optional<Job> find(JobName name) {
-        return verdicts.source().graph().jobs().apply(name);
     }
 }

@@ -36,8 +36,9 @@ public record RepairPlan(
      * Restarts the jobs of these verdicts in their chain run.
      *
      * @param isNew the resume creates it, since none is kept that fits the pipeline
+     * @param planned all that the repair starts or that follows, also in its other resumes and backfills
      */
-    public record Resume(ChainRunSteps chain, boolean isNew, List<Verdict> verdicts) {
+    public record Resume(ChainRunSteps chain, boolean isNew, List<Verdict> verdicts, Set<Verdict> planned) {
         public Set<JobName> jobs() {
             return verdicts.stream().map(Verdict::job).collect(Collectors.toSet());
         }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public final class RepairPlanner {
     private static final String BLOCKED = "a job above it is disabled or not done, and is not repaired";
     private static final String REPLACED =
-            "a job above it has succeeded and was replaced since; to run the new job too,"
+            "a new job above it may be a renamed one whose work is done; to run that job too,"
                     + " repair only this instant and include added steps";
 
     private final VerdictReader verdicts;
@@ -153,17 +153,17 @@ public final class RepairPlanner {
                 parents.all().anyMatch(reached::contains) && (!isSuccess || parents.restartsJobOnSuccess());
         if ((isWanted(verdict) || (isFollowing && !verdict.isAdded() && !verdict.isUntaken()))
                 && whySkipped(job).isEmpty()
-                && !wouldRepeatParent(job, verdict, parents)) {
+                && !wouldRepeatParent(verdict, parents)) {
             require(parents);
         }
-        boolean lacksParent = isFollowing && parents.staysBrokenWithout(reached);
+        boolean lacksParent = isFollowing && parents.staysBrokenWithout(reached, this::mayHaveSucceeded);
         if (isSuccess
                 && (!isFollowing
                         || lacksParent
                         || (verdict.isUntaken() && whySkipped(job).isPresent()))) {
             return;
         } else if (lacksParent) {
-            left.add(new RepairPlan.Left(verdict, whyBlocked(job, verdict, parents)));
+            left.add(new RepairPlan.Left(verdict, whyBlocked(verdict, parents)));
             return;
         }
         Optional<String> why = isFollowing ? whySkipped(job) : plan(job, verdict, parents);
@@ -180,12 +180,18 @@ public final class RepairPlanner {
         }
     }
 
-    private boolean wouldRepeatParent(Job job, Verdict verdict, ParentVerdicts parents) {
-        return !included.contains(VerdictState.NOT_NEEDED) && edits.hasReplacedParent(job, verdict, parents);
+    private boolean mayHaveSucceeded(Verdict unknown) {
+        return unknown.isForgotten()
+                && (!unknown.runs().isEmpty()
+                        || !verdicts.jobOf(unknown).state().anchor().isAfter(unknown.at()));
     }
 
-    private String whyBlocked(Job job, Verdict verdict, ParentVerdicts parents) {
-        return wouldRepeatParent(job, verdict, parents) ? REPLACED : BLOCKED;
+    private boolean wouldRepeatParent(Verdict verdict, ParentVerdicts parents) {
+        return !included.contains(VerdictState.NOT_NEEDED) && edits.hasReplacedParent(verdict, parents);
+    }
+
+    private String whyBlocked(Verdict verdict, ParentVerdicts parents) {
+        return wouldRepeatParent(verdict, parents) ? REPLACED : BLOCKED;
     }
 
     private void require(ParentVerdicts parents) {
@@ -209,7 +215,7 @@ public final class RepairPlanner {
         if (cutOff.isPresent() && !parents.hasStale()) {
             return Optional.of(advisor.describe(cutOff.get()));
         } else if (isBlocked(job, verdict, parents)) {
-            return Optional.of(whyBlocked(job, verdict, parents));
+            return Optional.of(whyBlocked(verdict, parents));
         } else if (parentsDiffer(job, verdict, parents)) {
             return Optional.of(
                     "its parents ran with different values of an inherited parameter; run all with the same");
@@ -339,7 +345,7 @@ public final class RepairPlanner {
     }
 
     private void add(ChainRunSteps chain, boolean isNew, Verdict verdict) {
-        resumes.computeIfAbsent(chain.run().id(), id -> new RepairPlan.Resume(chain, isNew, new ArrayList<>()))
+        resumes.computeIfAbsent(chain.run().id(), id -> new RepairPlan.Resume(chain, isNew, new ArrayList<>(), reached))
                 .verdicts()
                 .add(verdict);
     }

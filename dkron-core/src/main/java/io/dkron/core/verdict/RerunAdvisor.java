@@ -5,12 +5,11 @@ import io.dkron.core.access.Role;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
-import io.dkron.core.job.Need;
+import io.dkron.core.job.JobName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Tells a caller which job has to run again if a stored result is of no use. It names only jobs that the caller may see. */
 public final class RerunAdvisor {
@@ -40,26 +39,39 @@ public final class RerunAdvisor {
 
     /**
      * What to do instead of restarting this work, if an edit has given it a parent that has yet to do its own. The work would run
-     * before that parent, and again after it. A job that may be a renamed one does not count, since its work is done.
+     * without that parent's result.
      *
-     * @param needs those that its step was started with
+     * @param newParents those that its step was not started with
+     * @param renamed how many of the added jobs above it may be renamed ones, whose work is done
      */
-    public Optional<String> insteadOfSkippingParent(Verdict work, List<Need> needs) {
-        Job job = verdicts.jobOf(work);
-        ParentVerdicts parents = verdicts.parentsOf(job, work.unit());
-        Stream<Verdict> undone = parents.fulfilment() == ParentVerdicts.Fulfilment.BROKEN
-                ? parents.all().filter(parent -> parent.state().needsRepair())
-                : Stream.empty();
-        boolean skips = Stream.concat(parents.added(), undone)
-                .anyMatch(parent -> needs.stream().noneMatch(need -> need.job().equals(parent.job())));
-        if (!skips || edits.hasReplacedParent(job, work, parents)) {
-            return Optional.empty();
-        }
-        return Optional.of(readableRoot(work)
+    public Optional<String> insteadOfSkippingParent(Verdict work, List<JobName> newParents, int renamed) {
+        ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());
+        List<Verdict> added = parents.added()
+                .filter(parent -> newParents.contains(parent.job()))
+                .toList();
+        boolean hasUndone = parents.fulfilment() == ParentVerdicts.Fulfilment.BROKEN
+                && parents.all().anyMatch(parent -> parent.state().needsRepair() && newParents.contains(parent.job()));
+        return hasUndone || edits.withAddedAbove(added).size() > renamed
+                ? Optional.of(howToRepair(work, edits.hasReplacedParent(work, parents)))
+                : Optional.empty();
+    }
+
+    /** How to do this work; empty unless it is undone and needs an added job. */
+    public Optional<String> forAddedParent(Verdict work) {
+        ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());
+        List<Verdict> added = List.copyOf(edits.withAddedAbove(parents.added().toList()));
+        return work.state().needsRepair() && !added.isEmpty()
+                ? insteadOf(added).or(() -> Optional.of(howToRepair(work, edits.hasReplacedParent(work, parents))))
+                : Optional.empty();
+    }
+
+    /** @param includeAdded whether the repair is also to run a job that may be a renamed one */
+    public String howToRepair(Verdict work, boolean includeAdded) {
+        return readableRoot(work)
                 .filter(any -> work.unit().variant().isEmpty())
-                .map(root -> "to run both: dkron chain repair " + root.name() + " --from " + work.at() + " --to "
-                        + work.at())
-                .orElseGet(() -> howToRerun(work)));
+                .map(root -> "to run it and the jobs below it: dkron chain repair " + root.name() + " --from "
+                        + work.at() + " --to " + work.at() + (includeAdded ? " --include added" : ""))
+                .orElseGet(() -> howToRerun(work));
     }
 
     String describe(PipelineEditRule.CutOff cut) {

@@ -6,10 +6,12 @@ import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.OutcomePosition;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.PipelineGraph;
+import io.dkron.core.chain.ResumePlan;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
 import io.dkron.core.job.Need;
 import io.dkron.core.job.ParameterValues;
 import io.dkron.core.outcome.OutcomeRecord;
@@ -27,6 +29,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -46,12 +50,12 @@ public record ResumePreparer(VerdictReader verdicts) {
     }
 
     public ChainRunRecords prepare(ChainRunRecords chain) {
-        return chain.run().finishedAt().isEmpty() ? chain : guarded(prepare(chain, Set.of()));
+        return chain.run().finishedAt().isEmpty() ? chain : guarded(preview(chain));
     }
 
     /** The steps alone, which is enough to tell what a resume would start. */
     public ChainRunRecords preview(ChainRunRecords chain) {
-        return prepare(chain, Set.of());
+        return prepare(chain, Set.of(), any -> false);
     }
 
     private ChainRunRecords guarded(ChainRunRecords chain) {
@@ -114,7 +118,11 @@ public record ResumePreparer(VerdictReader verdicts) {
         ChainRunRecords records = resume.isNew()
                 ? new ChainRunRecords(run, List.copyOf(resume.chain().steps().values()))
                 : stored.apply(run);
-        ChainRunRecords prepared = guarded(prepare(records, resume.jobs()));
+        Set<JobName> own = Lineage.reachable(resume.jobs(), verdicts.source().dependents());
+        ChainRunRecords prepared = guarded(prepare(
+                records,
+                resume.jobs(),
+                work -> !own.contains(work.job()) && resume.planned().contains(work)));
         Optional<Job> scoped = verdicts.source()
                 .graph()
                 .jobs()
@@ -160,8 +168,11 @@ public record ResumePreparer(VerdictReader verdicts) {
         return verdict.run().map(OutcomeRecord::version).orElse(0L);
     }
 
-    /** @param outdated jobs that the resume is to start even though their steps did not fail */
-    private ChainRunRecords prepare(ChainRunRecords chain, Set<JobName> outdated) {
+    /**
+     * @param outdated jobs that the resume is to start even though their steps did not fail
+     * @param runsElsewhere whether the same repair runs that work in another chain run, as it can with a join of two first jobs
+     */
+    private ChainRunRecords prepare(ChainRunRecords chain, Set<JobName> outdated, Predicate<Verdict> runsElsewhere) {
         Function<ChainStep, Optional<Verdict>> verdictOf = step -> verdictOf(step, chain.run());
         Map<JobName, ChainStep> steps = new LinkedHashMap<>();
         chain.steps().forEach(step -> steps.put(step.job(), adopted(step, verdictOf.apply(step))));
@@ -172,6 +183,13 @@ public record ResumePreparer(VerdictReader verdicts) {
             ChainStep step = steps.get(stored.job());
             boolean restarts = outdated.contains(step.job())
                     || (hasAdoptedParent(step, steps) && isOverdue(step, verdictOf.apply(step)));
+            if ((restarts || !(step.status().countsAsSuccess() || step.state() == StepState.DEFERRED))
+                    && verdictOf.apply(step).filter(runsElsewhere).isPresent()) {
+                step = step.become(StepState.DEFERRED, StepReason.of(StepReason.PERIOD_JOINED));
+                restarts = false;
+            } else if (restarts || ResumePlan.isResumable(step)) {
+                step = withNewParents(step, verdictOf.apply(step));
+            }
             step = withNewestJoined(step, verdictOf.apply(step), steps);
             if (restarts && (step.state() != StepState.FAILED || step.status().isTolerated())) {
                 step = step.become(StepState.SKIPPED, StepReason.of(StepReason.OUTDATED));
@@ -262,6 +280,24 @@ public record ResumePreparer(VerdictReader verdicts) {
                 .filter(run -> verdict.state() == VerdictState.SUCCESS
                         && run.run().isPresent()
                         && !run.end().oversized());
+    }
+
+    /** The step with the parents that it has been given since and that have succeeded, so that a restart gets their results. */
+    private ChainStep withNewParents(ChainStep step, Optional<Verdict> verdict) {
+        if (verdict.isEmpty()) {
+            return step;
+        }
+        Job job = verdicts.jobOf(verdict.get());
+        Set<JobName> gained = verdicts.parentsOf(job, verdict.get().unit())
+                .met()
+                .filter(parent -> success(parent).isPresent())
+                .map(Verdict::job)
+                .collect(Collectors.toCollection(HashSet::new));
+        step.needs().forEach(need -> gained.remove(need.job()));
+        return step.withNeeds(Stream.concat(
+                        step.needs().stream(),
+                        ChainStep.needsOf(job).stream().filter(need -> gained.contains(need.job())))
+                .toList());
     }
 
     /** The step with the newest successes of those parents that have not ended in the chain run. */

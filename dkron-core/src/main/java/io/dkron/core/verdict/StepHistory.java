@@ -2,6 +2,7 @@ package io.dkron.core.verdict;
 
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.StepState;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.Need;
@@ -14,12 +15,35 @@ import java.util.stream.Stream;
 record StepHistory(VerdictReader verdicts) {
     /** Whether a step that ran after one of its parents, in any kept run of this work, was deleted since. */
     boolean mayBeRenamed(Verdict added) {
+        return besideDeleted(added).anyMatch(step -> step.run().isPresent());
+    }
+
+    /** Like {@link #mayBeRenamed}, but only for a step that has succeeded, whose work the added job would repeat. */
+    boolean mayRepeatSuccess(Verdict added) {
+        return besideDeleted(added).anyMatch(step -> step.status().countsAsSuccess());
+    }
+
+    private Stream<ChainStep> besideDeleted(Verdict added) {
         return verdicts.above(added).stream()
-                .anyMatch(parent -> chainRunsOf(parent)
+                .flatMap(parent -> chainRunsOf(parent)
                         .flatMap(run -> run.steps().values().stream())
-                        .filter(step -> step.run().isPresent() && isDeleted(step))
-                        .flatMap(step -> step.needs().stream())
-                        .anyMatch(need -> need.job().equals(parent.job())));
+                        .filter(step -> isDeleted(step)
+                                && step.needs().stream()
+                                        .anyMatch(need -> need.job().equals(parent.job()))));
+    }
+
+    /** Whether this former parent was deleted, and has succeeded for the work unless the kept chain runs show otherwise. */
+    boolean isDeletedSuccess(JobName formerParent, Verdict work) {
+        if (verdicts.source().graph().jobs().apply(formerParent).isPresent()) {
+            return false;
+        }
+        List<ChainStep> decided = Stream.concat(verdicts.firstJobs(work), Stream.of(work))
+                .flatMap(this::chainRunsOf)
+                .flatMap(run -> Stream.ofNullable(run.steps().get(formerParent)))
+                .filter(step -> step.state() != StepState.DEFERRED)
+                .toList();
+        return decided.isEmpty()
+                || decided.stream().anyMatch(step -> step.status().countsAsSuccess());
     }
 
     /**

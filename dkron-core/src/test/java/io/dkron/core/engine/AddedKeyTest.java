@@ -4,74 +4,21 @@ import static io.dkron.core.engine.PipelineBench.daily;
 import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.RunInput;
-import io.dkron.core.verdict.RepairPlan;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An edit puts a new condition in the way of undone work, and the day's value for its key is unknown or newer than the failure. */
-class AddedKeyTest extends BranchFixture {
-    private static final String AFTER_EXTRACT = "'parent_job':'extract'";
-
-    private static String after(String parent, String mode) {
-        return "'needs':[{'job':'" + parent + "','when':{'mode':'" + mode + "'}}]";
-    }
-
-    private void beginDay(String rates, String left) {
-        runs.save("extract", daily(2));
-        runs.save("rates", rates);
-        runs.save("left", left);
-        passUntil(2, 2);
-        chains.succeed("extract", Map.of("mode", "all"));
-    }
-
-    private void failLeftBeforeRatesEnds() {
-        beginDay(AFTER_EXTRACT, AFTER_EXTRACT);
-        chains.fail("left", 1);
-        bench.pass(Duration.ofSeconds(2));
-        chains.succeed("rates", Map.of("mode", "all"));
-    }
-
+class AddedKeyTest extends EditFixture {
     private void failRerunAtExtract() {
         bench.pass(Duration.ofSeconds(2));
         pipeline.request("extract", RunInput.NONE.withAt(march(2, 2)));
         chains.fail("extract", 1);
-    }
-
-    private RepairPlan plan() {
-        return pipeline.plan(List.of("extract", "rates", "prices", "right", "left", "join"), 2, 2, Caller.SYSTEM);
-    }
-
-    /** @return the jobs that ran, each of which has given this mode */
-    private List<String> rerun(String how, String mode) {
-        bench.pass(Duration.ofSeconds(2));
-        switch (how) {
-            case "repair" -> pipeline.commands(plan()).forEach(Runnable::run);
-            case "backfill" -> pipeline.backfill("extract", 2, 2, "'chain':true");
-            default -> pipeline.request("extract", RunInput.NONE.withAt(march(2, 2)));
-        }
-        return finishAll(mode);
-    }
-
-    private List<String> finishAll(String mode) {
-        List<String> ran = new ArrayList<>();
-        bench.pass(Duration.ofSeconds(1));
-        while (!bench.orders.isEmpty()) {
-            ran.add(bench.orders.get(0).job().value());
-            chains.report(bench.orders.remove(0), 0, Map.of("mode", mode));
-            bench.pass(Duration.ofSeconds(1));
-        }
-        return ran;
     }
 
     private void assertUndoneUntilTheNewValue(String how) {
@@ -229,22 +176,10 @@ class AddedKeyTest extends BranchFixture {
         assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
     }
 
-    private static String afterOneOf(String... branches) {
-        return Stream.of(branches)
-                .map(branch -> "{'job':'" + branch + "','optional':true}")
-                .collect(Collectors.joining(",", "'needs':[", "]"));
-    }
-
     private void failLeftOfTheFork() {
         branches();
         chains.succeed("extract", Map.of("mode", "all"));
         chains.fail("left", 1);
-    }
-
-    private void runExtractAlone() {
-        bench.pass(Duration.ofSeconds(2));
-        pipeline.request("extract", RunInput.NONE.withAt(march(2, 2)).withAlone(true));
-        chains.succeed("extract", Map.of("mode", "all"));
     }
 
     private void assertJoinIsUndoneUntilTheNewValue(String how, String mode) {
@@ -355,147 +290,6 @@ class AddedKeyTest extends BranchFixture {
 
         assertThat(rerun(how, "all")).endsWith("rates", "join");
         assertThat(verdict("left")).isEqualTo("not_needed when");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"'parent_job':'right'", "'needs':[{'job':'right','when':{'mode':'all'}}]"})
-    void aResumeThatWouldSkipAnInsertedParentIsRefusedAndNamesTheRepair(String left) {
-        failLeftBeforeRatesEnds();
-        edit("right", AFTER_EXTRACT);
-        edit("left", left);
-
-        assertThat(resumeRefusal(chains.newest()).orElseThrow())
-                .startsWith("The resume would start left before a job that was inserted above it.")
-                .endsWith("dkron chain repair extract --from 2026-03-02T02:00:00Z --to 2026-03-02T02:00:00Z");
-        assertThat(resumeRefusal(chains.newest(), "left")).isEmpty();
-        assertThat(resumeRefusal(chains.newest(), "extract")).isEmpty();
-        assertThat(rerun("repair", "all")).containsExactly("right", "left");
-    }
-
-    @Test
-    void aResumeStaysRefusedWhileTheInsertedParentHasFailed() {
-        failLeftBeforeRatesEnds();
-        ChainRun first = chains.newest();
-        edit("right", AFTER_EXTRACT);
-        edit("left", "'parent_job':'right'");
-        pipeline.commands(plan()).forEach(Runnable::run);
-        chains.fail("right", 1);
-
-        assertThat(resumeRefusal(first).orElseThrow()).contains("dkron chain repair extract");
-        assertThat(rerun("repair", "all")).containsExactly("right", "left");
-    }
-
-    @Test
-    void aResumeThatWouldSkipANewFirstJobIsRefused() {
-        runs.save("rates", daily(2));
-        runs.save("left", "'parent_job':'rates'");
-        passUntil(2, 2);
-        chains.fail("rates", 1);
-        edit("extract", daily(2));
-        edit("rates", AFTER_EXTRACT);
-
-        assertThat(resumeRefusal(chains.newest()).orElseThrow()).contains("dkron chain repair extract");
-        assertThat(rerun("repair", "all")).containsExactly("extract", "rates", "left");
-    }
-
-    @Test
-    void theRefusalNamesTheRepairAlsoWithoutASchedule() {
-        runs.save("extract");
-        runs.save("left", AFTER_EXTRACT);
-        passUntil(2, 2);
-        pipeline.request("extract", RunInput.NONE);
-        chains.succeed("extract");
-        chains.fail("left", 1);
-        edit("right", AFTER_EXTRACT);
-        edit("left", "'parent_job':'right'");
-
-        assertThat(resumeRefusal(chains.newest()).orElseThrow()).contains("dkron chain repair extract");
-        assertThat(rerun("repair", "all")).containsExactly("right", "left");
-    }
-
-    /** The untaken branch is {@code rates}, then {@code right}. */
-    private void beginForkWithALongBranch() {
-        runs.save("extract", daily(2));
-        runs.save("left", when("all"));
-        runs.save("rates", when("new"));
-        runs.save("right", "'parent_job':'rates'");
-        runs.save("join", afterOneOf("left", "right"));
-        passUntil(2, 2);
-        chains.succeed("extract", Map.of("mode", "all"));
-    }
-
-    private void renameRates(String mode) {
-        edit("prices", when(mode));
-        edit("right", "'parent_job':'prices'");
-        bench.delete("rates", false);
-    }
-
-    @Test
-    void renamingAnUntakenStepLeavesADoneDayDone() {
-        beginForkWithALongBranch();
-        finishAll("all");
-        renameRates("new");
-
-        assertThat(verdict("right")).isEqualTo("not_needed when");
-        assertThat(plan().left()).isEmpty();
-        assertThat(plan().starts()).isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"repair, false", "run, false", "backfill, false", "repair, true"})
-    void renamingAnUntakenStepDoesNotBlockTheOtherBranch(String how, boolean alone) {
-        beginForkWithALongBranch();
-        chains.fail("left", 1);
-        renameRates("new");
-        if (alone) {
-            runExtractAlone();
-        }
-
-        assertThat(rerun(how, "all")).endsWith("left", "join");
-        assertThat(verdict("right")).isEqualTo("not_needed when");
-        assertThat(plan().left()).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"run", "backfill"})
-    void p52ARenamedUntakenStepThatTakesOverTheValueRunsWithItsFollowers(String how) {
-        beginForkWithALongBranch();
-        chains.fail("left", 1);
-        renameRates("all");
-        edit("left", when("everything"));
-
-        assertThat(plan().left()).anyMatch(left -> left.why().endsWith("--from extract"));
-        assertThat(rerun("repair", "all")).isEmpty();
-        assertThat(verdict("left")).isEqualTo("failed");
-        assertThat(rerun(how, "all")).containsExactly("extract", "prices", "right", "join");
-    }
-
-    @Test
-    void aFailedJoinIsRepairedAfterItsUntakenBranchWasRenamed() {
-        branches();
-        chains.succeed("extract", Map.of("mode", "all"));
-        chains.succeed("left");
-        chains.fail("join", 1);
-        edit("prices", when("new"));
-        edit("join", afterOneOf("left", "prices"));
-        bench.delete("right", false);
-
-        assertThat(rerun("repair", "all")).containsExactly("join");
-    }
-
-    @Test
-    void aResumeDoesNotRepeatARenamedStep() {
-        beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
-        chains.succeed("rates");
-        chains.fail("left", 1);
-        edit("prices", AFTER_EXTRACT);
-        edit("left", "'parent_job':'prices'");
-        bench.delete("rates", false);
-
-        assertThat(resumeRefusal(chains.newest())).isEmpty();
-        pipeline.resume(chains.newest());
-
-        assertThat(finishAll("all")).containsExactly("left");
     }
 
     @Test

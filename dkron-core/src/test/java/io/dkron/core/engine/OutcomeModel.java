@@ -131,7 +131,7 @@ final class OutcomeModel {
         return isStale(last.get()) ? "stale" : "success";
     }
 
-    /** Work that had ended before a job was created does not need that job. */
+    /** Work that had ended before a job was created, or had reached a job below it, does not need that job. */
     private String withoutProcess(String job, String work) {
         Edge edge = edges.get(job);
         if (edge == null) {
@@ -142,8 +142,11 @@ final class OutcomeModel {
             nearest = edges.get(nearest).parent();
         }
         String above = nearest;
+        boolean wasPassed = processesOf(work).stream()
+                .anyMatch(process -> process.started() < edge.since() && isAbove(job, process.job()));
         boolean wasOver = processesOf(work).stream()
-                        .filter(process -> process.job().equals(above) || process.started() < edge.since())
+                        .filter(process ->
+                                process.job().equals(above) || (!wasPassed && process.started() < edge.since()))
                         .allMatch(process -> ends.get(process) < edge.since())
                 && last(above, work)
                         .map(marks::get)

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Changes the store of a {@link Bench} as other parts of a server, or servers of the previous release, would. */
@@ -52,7 +53,12 @@ record StoreEditor(Bench bench) {
                 .filter(run -> run.state() != ChainRun.State.SUCCESS)
                 .limit(1)
                 .forEach(kept::add);
-        ended.stream().filter(run -> !kept.contains(run)).forEach(run -> {
+        deleteChainRuns(run -> run.finishedAt().isPresent() && !kept.contains(run));
+    }
+
+    void deleteChainRuns(Predicate<ChainRun> wanted) {
+        ChainRunRepository chains = new ChainRunRepository(bench.store, keys());
+        chains.list("", Integer.MAX_VALUE).filter(wanted).toList().forEach(run -> {
             Batch batch = new Batch().delete(StoredKinds.CHAIN_RUNS.key(keys(), run.id()));
             chains.steps(run)
                     .forEach(step ->

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.chain;
 
+import io.dkron.core.chain.AddedJobRule;
 import io.dkron.core.chain.BranchRule;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.JoinRule;
@@ -93,7 +94,10 @@ record FollowerStarter(
         new RunWatch(parents.jobs(), writes).doneWithoutRun(entry, chain.run(), now);
     }
 
-    /** Gives a step to each job that became a follower too late to be judged, and would have started. Call it once all have ended. */
+    /**
+     * Gives a step to each job that became a follower too late to be judged, and would have started. A resume runs such a step, so a
+     * job gets none if that would repeat work. Call it once all have ended.
+     */
     void recordAdded(OpenChainRun chain) {
         Jobs jobs = parents.jobs();
         List<JobEntry> added = chain.steps().stream()
@@ -112,6 +116,7 @@ record FollowerStarter(
                                 ParentLocator.ended(chain, entry.definition().needs()))
                         .whyNot(inputs.inputOf(chain, entry).params())
                         .isEmpty())
+                .filter(entry -> new AddedJobRule(chain.steps(), parents.lookup()).isMissing(entry.job()))
                 .toList();
         for (JobEntry entry : added) {
             chains.put(chain, ChainStep.of(entry.job(), StepState.SKIPPED, StepReason.of(StepReason.ADDED)));

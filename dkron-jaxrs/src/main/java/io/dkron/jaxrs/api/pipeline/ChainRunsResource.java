@@ -187,6 +187,7 @@ public class ChainRunsResource {
         }
         List<String> warnings = new ArrayList<>(view.resumeWarnings(from));
         warnings.addAll(explainer.branchWarnings(records, from));
+        warnings.addAll(explainer.newParentWarnings(records, from));
         if (call.query().flag("dry_run")) {
             List<String> restarts = from.map(List::of).orElseGet(view::plannedRestarts).stream()
                     .filter(job -> from.isEmpty()

@@ -1,0 +1,327 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.engine.PipelineBench.daily;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.job.JobName;
+import io.dkron.core.verdict.VerdictState;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An edit inserts or renames a step of a day that is undone. */
+class AddedStepTest extends EditFixture {
+    @ParameterizedTest
+    @ValueSource(strings = {"'parent_job':'right'", "'needs':[{'job':'right','when':{'mode':'all'}}]"})
+    void aResumeThatWouldSkipAnInsertedParentIsRefusedAndNamesTheRepair(String left) {
+        failLeftBeforeRatesEnds();
+        edit("right", AFTER_EXTRACT);
+        edit("left", left);
+
+        assertThat(resumeRefusal(chains.newest()).orElseThrow())
+                .startsWith("The resume would start left before a job that was inserted above it.")
+                .endsWith("dkron chain repair extract --from 2026-03-02T02:00:00Z --to 2026-03-02T02:00:00Z");
+        assertThat(resumeRefusal(chains.newest(), "left")).isEmpty();
+        assertThat(resumeRefusal(chains.newest(), "extract")).isEmpty();
+        assertThat(rerun("repair", "all")).containsExactly("right", "left");
+    }
+
+    @Test
+    void aResumeStaysRefusedWhileTheInsertedParentHasFailed() {
+        failLeftBeforeRatesEnds();
+        ChainRun first = chains.newest();
+        edit("right", AFTER_EXTRACT);
+        edit("left", "'parent_job':'right'");
+        pipeline.commands(plan()).forEach(Runnable::run);
+        chains.fail("right", 1);
+
+        assertThat(resumeRefusal(first).orElseThrow()).contains("dkron chain repair extract");
+        assertThat(rerun("repair", "all")).containsExactly("right", "left");
+    }
+
+    @Test
+    void aResumeThatWouldSkipANewFirstJobIsRefused() {
+        runs.save("rates", daily(2));
+        runs.save("left", "'parent_job':'rates'");
+        passUntil(2, 2);
+        chains.fail("rates", 1);
+        edit("extract", daily(2));
+        edit("rates", AFTER_EXTRACT);
+
+        assertThat(resumeRefusal(chains.newest()).orElseThrow()).contains("dkron chain repair extract");
+        assertThat(rerun("repair", "all")).containsExactly("extract", "rates", "left");
+    }
+
+    @Test
+    void theRefusalNamesTheRepairAlsoWithoutASchedule() {
+        runs.save("extract");
+        runs.save("left", AFTER_EXTRACT);
+        passUntil(2, 2);
+        pipeline.request("extract", RunInput.NONE);
+        chains.succeed("extract");
+        chains.fail("left", 1);
+        edit("right", AFTER_EXTRACT);
+        edit("left", "'parent_job':'right'");
+
+        assertThat(resumeRefusal(chains.newest()).orElseThrow()).contains("dkron chain repair extract");
+        assertThat(rerun("repair", "all")).containsExactly("right", "left");
+    }
+
+    /** The untaken branch is {@code rates}, then {@code right}. */
+    private void beginForkWithALongBranch() {
+        runs.save("extract", daily(2));
+        runs.save("left", when("all"));
+        runs.save("rates", when("new"));
+        runs.save("right", "'parent_job':'rates'");
+        runs.save("join", afterOneOf("left", "right"));
+        passUntil(2, 2);
+        chains.succeed("extract", Map.of("mode", "all"));
+    }
+
+    private void renameRates(String mode) {
+        edit("prices", when(mode));
+        edit("right", "'parent_job':'prices'");
+        bench.delete("rates", false);
+    }
+
+    @Test
+    void renamingAnUntakenStepLeavesADoneDayDone() {
+        beginForkWithALongBranch();
+        finishAll("all");
+        renameRates("new");
+
+        assertThat(verdict("right")).isEqualTo("not_needed when");
+        assertThat(plan().left()).isEmpty();
+        assertThat(plan().starts()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"repair, false", "run, false", "backfill, false", "repair, true"})
+    void renamingAnUntakenStepDoesNotBlockTheOtherBranch(String how, boolean alone) {
+        beginForkWithALongBranch();
+        chains.fail("left", 1);
+        renameRates("new");
+        if (alone) {
+            runExtractAlone();
+        }
+
+        assertThat(rerun(how, "all")).endsWith("left", "join");
+        assertThat(verdict("right")).isEqualTo("not_needed when");
+        assertThat(plan().left()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"run", "backfill"})
+    void p52ARenamedUntakenStepThatTakesOverTheValueRunsWithItsFollowers(String how) {
+        beginForkWithALongBranch();
+        chains.fail("left", 1);
+        renameRates("all");
+        edit("left", when("everything"));
+
+        assertThat(plan().left()).anyMatch(left -> left.why().endsWith("--from extract"));
+        assertThat(rerun("repair", "all")).isEmpty();
+        assertThat(verdict("left")).isEqualTo("failed");
+        assertThat(rerun(how, "all")).containsExactly("extract", "prices", "right", "join");
+    }
+
+    @Test
+    void aFailedJoinIsRepairedAfterItsUntakenBranchWasRenamed() {
+        branches();
+        chains.succeed("extract", Map.of("mode", "all"));
+        chains.succeed("left");
+        chains.fail("join", 1);
+        edit("prices", when("new"));
+        edit("join", afterOneOf("left", "prices"));
+        bench.delete("right", false);
+
+        assertThat(rerun("repair", "all")).containsExactly("join");
+    }
+
+    private ChainRun failLeftBelowRates() {
+        beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
+        chains.succeed("rates");
+        chains.fail("left", 1);
+        return chains.newest();
+    }
+
+    private void replaceRates(String left) {
+        edit("prices", AFTER_EXTRACT);
+        edit("left", left);
+        bench.delete("rates", false);
+    }
+
+    private void insertRightAboveLeft() {
+        edit("right", AFTER_EXTRACT);
+        edit("left", "'parent_job':'right'");
+    }
+
+    private List<String> warnings(ChainRun run, String... from) {
+        return pipeline.explainer()
+                .newParentWarnings(
+                        pipeline.explainer().forResume(chains.stored.records(run)),
+                        Stream.of(from).findFirst().map(JobName::new));
+    }
+
+    private void assertNothingIsLeft() {
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+        assertThat(pipeline.resume(chains.newest())).isInstanceOf(Outcome.NotResumable.class);
+        assertThat(rerun("repair", "all")).isEmpty();
+    }
+
+    @Test
+    void aResumeDoesNotRepeatARenamedStep() {
+        ChainRun run = failLeftBelowRates();
+        replaceRates("'parent_job':'prices'");
+
+        assertThat(resumeRefusal(run)).isEmpty();
+        assertThat(warnings(run))
+                .containsExactly("left starts with the results of its former parents, and without prices");
+        pipeline.resume(run);
+        chains.fail("left", 1);
+        pipeline.resume(chains.newest());
+
+        assertThat(finishAll("all")).containsExactly("left");
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void aResumeDoesNotRepeatARenamedStepWithoutFollowers() {
+        failLeftBeforeRatesEnds();
+        replaceRates(AFTER_EXTRACT);
+
+        pipeline.resume(chains.newest());
+
+        assertThat(finishAll("all")).containsExactly("left");
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void aRenameDoesNotHideAnInsertedStep() {
+        ChainRun run = failLeftBelowRates();
+        replaceRates("'parent_job':'prices'");
+        edit("right", "'parent_job':'prices'");
+        edit("left", "'parent_job':'right'");
+
+        assertThat(resumeRefusal(run).orElseThrow())
+                .startsWith("The resume would start left before")
+                .endsWith("--include added");
+    }
+
+    @Test
+    void aResumeThatCouldOnlyGoOnAtARenamedStepIsRefused() {
+        runs.save("extract", daily(2));
+        runs.save("right", AFTER_EXTRACT);
+        beginDay(AFTER_EXTRACT, "'needs':[{'job':'rates'},{'job':'right'}]");
+        chains.succeed("rates");
+        chains.fail("right", 1);
+        replaceRates("'needs':[{'job':'prices'},{'job':'right'}]");
+        pipeline.resume(chains.newest());
+
+        assertThat(finishAll("all")).containsExactly("right");
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.INCOMPLETE);
+        assertThat(resumeRefusal(chains.newest()).orElseThrow())
+                .startsWith("The resume would start prices, which may be a renamed step")
+                .endsWith("--include added");
+        assertThat(rerun("repair", "all")).isEmpty();
+    }
+
+    @Test
+    void aResumeNamesTheRepairIfTheFailedStepWasRenamed() {
+        beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
+        chains.fail("rates", 1);
+        replaceRates("'parent_job':'prices'");
+
+        assertThat(resumeRefusal(chains.newest()).orElseThrow())
+                .endsWith("dkron chain repair extract --from 2026-03-02T02:00:00Z --to 2026-03-02T02:00:00Z");
+        assertThat(rerun("repair", "all")).containsExactly("prices", "left");
+    }
+
+    @Test
+    void aStepThatWasStartedPastAnInsertedParentCompletesItsChainRun() {
+        failLeftBeforeRatesEnds();
+        insertRightAboveLeft();
+
+        assertThat(warnings(chains.newest(), "left")).singleElement().asString().endsWith("without right");
+        pipeline.resume(chains.newest(), "left");
+
+        assertThat(finishAll("all")).containsExactly("left");
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void aMarkBelowAnInsertedParentCompletesItsChainRun() {
+        failLeftBeforeRatesEnds();
+        insertRightAboveLeft();
+
+        pipeline.mark(chains.newest(), "left");
+
+        assertThat(finishAll("all")).isEmpty();
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void aParentThatIsInsertedAboveARunningStepIsLeftForTheNextDay() {
+        beginDay(AFTER_EXTRACT, AFTER_EXTRACT);
+        insertRightAboveLeft();
+
+        assertThat(finishAll("all")).containsExactlyInAnyOrder("rates", "left");
+        assertThat(verdict("right")).isEqualTo("not_needed added");
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void aResumeStillRunsANewFollowerThatRepeatsNothing() {
+        beginDay(AFTER_EXTRACT, AFTER_EXTRACT);
+        edit("right", AFTER_EXTRACT);
+        finishAll("all");
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.INCOMPLETE);
+
+        assertThat(resumeRefusal(chains.newest())).isEmpty();
+        pipeline.resume(chains.newest());
+
+        assertThat(finishAll("all")).containsExactly("right");
+    }
+
+    @Test
+    void aResumedStepGetsTheResultOfANewParentThatHasSucceeded() {
+        ChainRun first = failLeftBelowRates();
+        insertRightAboveLeft();
+        pipeline.commands(plan(VerdictState.NOT_NEEDED)).forEach(Runnable::run);
+        chains.succeed("right", Map.of("rows", "7"));
+        chains.fail("left", 1);
+
+        assertThat(warnings(first)).isEmpty();
+        pipeline.resume(first);
+
+        assertThat(bench.orders.get(0).variables().upstream().get("right")).containsEntry("rows", "7");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ",'join_period':'day'"})
+    void aRepairRunsAFailedStepAfterItsNewIndependentParent(String period) {
+        failLeftBeforeRatesEnds();
+        edit("right", daily(2));
+        edit("left", "'needs':[{'job':'extract'},{'job':'right'}]" + period);
+
+        assertThat(rerun("repair", "all")).containsExactly("right", "left");
+    }
+
+    @Test
+    void aRepairDoesNotPromiseAStepWhoseNewParentItLeaves() {
+        beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
+        chains.fail("rates", 1);
+        edit("right", daily(2));
+        edit("left", "'needs':[{'job':'rates'},{'job':'right'}]");
+
+        assertThat(plan().follows()).isEmpty();
+        assertThat(plan().left())
+                .extracting(left -> left.verdict().job().value())
+                .containsExactly("right", "left");
+    }
+}

@@ -1,0 +1,94 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.engine.PipelineBench.daily;
+import static io.dkron.core.engine.PipelineBench.march;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Both chain runs of a day have a step for a join of two first jobs, and for all below it. */
+class NestedJoinTest {
+    private static final String BY_DAY = ",'join_period':'day'";
+
+    private final VerdictBench pipeline = new VerdictBench();
+    private final RunBench runs = pipeline.days.runs;
+
+    private void save(String period) {
+        runs.save("extract", daily(2));
+        runs.save("rates", daily(3));
+        runs.save("left", "'parent_job':'extract'");
+        runs.save("right", "'parent_job':'rates'");
+        runs.save("join", "'needs':[{'job':'extract'},{'job':'rates'}]" + period);
+        runs.save("publish", "'needs':[{'job':'left'},{'job':'join'}]" + period);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", BY_DAY})
+    void aJoinGetsTheNewResultsIfAllItsParentsRunAgainInOneChainRun(String period) {
+        save(period);
+        pipeline.until(2, 4);
+
+        pipeline.during(() -> pipeline.resume(pipeline.days.chain("extract", march(2, 2)), "extract"));
+
+        assertThat(pipeline.last("publish", 2).orElseThrow().inputs())
+                .containsEntry("left", lastNumber("left"))
+                .containsEntry("join", lastNumber("join"));
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+    }
+
+    private String lastNumber(String job) {
+        return Integer.toString(pipeline.last(job, 2).orElseThrow().number());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", BY_DAY})
+    void aRepairThatOpensTwoChainRunsStartsTheirJoinOnce(String period) {
+        save(period);
+        pipeline.days.failing.addAll(List.of("left 03-02", "right 03-02", "join 03-02"));
+        pipeline.until(2, 4);
+        new StoreEditor(pipeline.bench).deleteChainRuns(any -> true);
+
+        assertThat(pipeline.repair(2, 2))
+                .containsExactlyInAnyOrder("left 03-02", "right 03-02", "join 03-02", "publish 03-02");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", BY_DAY})
+    void aRepairReachesTheSecondJoinIfOneChainRunPassesTheFirstBeforeTheOtherEnds(String period) {
+        save(period);
+        pipeline.days.failing.addAll(List.of("extract 03-02", "rates 03-02"));
+        pipeline.until(2, 4);
+        pipeline.startRepair(2, 2);
+
+        for (String job : List.of("extract", "rates", "join", "right", "left", "publish")) {
+            pipeline.bench.pass(Duration.ofSeconds(1));
+            pipeline.chains.succeed(job);
+        }
+
+        assertThat(pipeline.states(2)).isEqualTo("success success success success success success");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, left join", "false, join left", "true, left join", "true, join left"})
+    void aResumeOfOneFirstJobReachesTheSecondJoinWhileTheOtherChainRunGoesOn(boolean byDay, String order) {
+        save(byDay ? BY_DAY : "");
+        runs.save("left", "'parent_job':'rates'");
+        pipeline.days.failing.add("extract 03-02");
+        pipeline.until(2, 2);
+        pipeline.bench.pass(Duration.between(pipeline.bench.now, march(2, 3)));
+        pipeline.chains.succeed("rates");
+        pipeline.chains.succeed("right");
+        pipeline.resume(pipeline.days.chain("extract", march(2, 2)));
+        pipeline.bench.pass(Duration.ofSeconds(1));
+        pipeline.chains.succeed("extract");
+
+        Stream.of(order.split(" ")).forEach(pipeline.chains::succeed);
+
+        assertThat(pipeline.during(() -> {})).containsExactly("publish 03-02");
+    }
+}
