@@ -149,7 +149,7 @@ public final class BranchGuardBuilder {
             Entry entry = isNeeded(undone, path, before.isPresent())
                     ? entry(undone, path, before.orElse(Set.of()))
                     : entryOfUnreached(undone, path);
-            Set<String> keys = wholeKeys(undone, path);
+            Set<String> keys = wildcardKeys(undone, path);
             Set<String> values = new HashSet<>(entry.values());
             values.addAll(keys);
             if (!values.isEmpty()) {
@@ -177,10 +177,10 @@ public final class BranchGuardBuilder {
     }
 
     /** The keys of which no value may leave the work out, since an edit has put them in its way. */
-    private Set<String> wholeKeys(Verdict work, Set<Verdict> path) {
+    private Set<String> wildcardKeys(Verdict work, Set<Verdict> path) {
         Set<String> keys = new HashSet<>(history.keysInPlaceOfRemovedParent(work));
         if (!work.runs().isEmpty()) {
-            keys.addAll(history.addedKeys(work, history.withAllAbove(work)));
+            keys.addAll(history.addedKeys(work));
         }
         return keys.isEmpty() || isReplaced(path) ? Set.of() : keys;
     }
@@ -188,7 +188,7 @@ public final class BranchGuardBuilder {
     private Entry entry(Verdict work, Set<Verdict> path, Set<String> before) {
         Set<Verdict> above = history.withAllAbove(work);
         boolean isLeftOut = isCutOff(work) || path.stream().anyMatch(step -> !edits.isOpen(step));
-        Set<String> addedKeys = history.addedKeys(work, above);
+        Set<String> addedKeys = history.addedKeys(work);
         Set<String> values = new HashSet<>(addedKeys);
         values.addAll(values(work, above, path, isLeftOut, before));
         lostInMoveTo(work).forEach(values::add);
@@ -217,7 +217,7 @@ public final class BranchGuardBuilder {
 
     /** Also for the inserted steps directly above it, which count as done and so have no entry of their own. */
     private Stream<String> lostInMoveTo(Verdict work) {
-        return Lineage.reachable(List.of(work), step -> parentsOf(step).added().toList()).stream()
+        return edits.withAddedAbove(List.of(work)).stream()
                 .flatMap(history::lostInMoveTo)
                 .map(TestedValue::digest);
     }

@@ -28,6 +28,7 @@ final class ConditionHistory {
     private final Map<JobName, List<Change>> changes = new HashMap<>();
     private final Map<Verdict, List<TestedValue>> retired = new HashMap<>();
     private final Map<Verdict, Optional<Instant>> starts = new HashMap<>();
+    private final Map<Verdict, Set<String>> addedKeys = new HashMap<>();
 
     ConditionHistory(VerdictReader verdicts) {
         this.verdicts = verdicts;
@@ -49,8 +50,7 @@ final class ConditionHistory {
         return definitions(step)
                 .filter(old -> BranchRule.appliesTo(old)
                         || hasRunForPresentInput(step)
-                        || (!step.runs().isEmpty()
-                                && !addedKeys(step, withAllAbove(step)).isEmpty()));
+                        || (!step.runs().isEmpty() && !addedKeys(step).isEmpty()));
     }
 
     /** Whether the job was created after this work had begun. */
@@ -80,12 +80,15 @@ final class ConditionHistory {
     }
 
     /**
-     * The digests of the keys that these steps test only since they, or the work below them, first ran. The work was needed
-     * whatever their values are. A key that has only moved from one of the steps to another is not among them.
-     *
-     * @param steps the work and all above it
+     * The digests of the keys that the work and the steps above it test only since they, or the work, first ran. The work was
+     * needed whatever their values are. A key that has only moved from one of the steps to another is not among them.
      */
-    Set<String> addedKeys(Verdict work, Set<Verdict> steps) {
+    Set<String> addedKeys(Verdict work) {
+        return addedKeys.computeIfAbsent(work, this::findAddedKeys);
+    }
+
+    private Set<String> findAddedKeys(Verdict work) {
+        Set<Verdict> steps = withAllAbove(work);
         Set<String> keys = steps.stream()
                 .flatMap(step -> firstStart(Stream.of(step, work)).stream().flatMap(since -> addedSince(step, since)))
                 .map(TestedValue::keyDigest)
@@ -93,7 +96,7 @@ final class ConditionHistory {
         if (!keys.isEmpty()) {
             steps.stream().flatMap(this::removed).map(TestedValue::keyDigest).forEach(keys::remove);
         }
-        return keys;
+        return Set.copyOf(keys);
     }
 
     /**
