@@ -198,7 +198,7 @@ paths:
     post:
       operationId: resumeChainRun
       summary: Continue a chain run at what failed, with the earlier results
-      description: Without `from`, the response is 409 if later runs have done all its work for that instant, or are doing it, and if a step would start before a new parent that has not done its work. It is also 409 if an edited `when` would leave out a step without another branch in its place.
+      description: Without `from`, the response is 409 if later runs have done all its work for that instant, or are doing it, if a step would start before a new parent that has not done its work, and if it would start a job that may be a renamed step whose work is done. It is also 409 if an edited `when` would leave out a step without another branch in its place.
       x-role: run
       parameters:
         - $ref: '#/components/parameters/IdInPath'
