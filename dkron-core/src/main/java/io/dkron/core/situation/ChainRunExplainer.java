@@ -165,7 +165,7 @@ public final class ChainRunExplainer {
     /** A resume finds nothing to start if the failed step was renamed. */
     private Optional<String> adviceForReplacedStep(ChainRun run, List<ChainStep> undone) {
         return undone.stream()
-                .filter(step -> step.state() == StepState.NOT_REACHED)
+                .filter(step -> step.state() == StepState.NOT_REACHED && facts.isVisible(step.job()))
                 .flatMap(step ->
                         jobs.of(step).stream().flatMap(job -> advisor.forAddedParent(verdicts.of(job, run)).stream()))
                 .findFirst()
