@@ -10,6 +10,7 @@ import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.ParameterValues;
 import io.dkron.core.outcome.OutcomeRecord;
@@ -127,14 +128,16 @@ final class ChainRunChooser {
                         .allMatch(first -> first.chainRun()
                                 .flatMap(index::chainRun)
                                 .map(index::withSteps)
-                                .filter(chain -> fits(chain) && !isUnreached(join, chain))
+                                .filter(chain -> fits(chain) && awaitsOthers(join, chain))
                                 .isPresent()));
     }
 
-    private static boolean isUnreached(Verdict join, ChainRunSteps chain) {
-        return Optional.ofNullable(chain.steps().get(join.job()))
-                .filter(step -> step.state() == StepState.NOT_REACHED)
-                .isPresent();
+    /** A backfill begins a round anew once its join has run, unlike a period. */
+    private boolean awaitsOthers(Verdict join, ChainRunSteps chain) {
+        return (join.runs().isEmpty() || verdicts.jobOf(join).definition().isSet(JobFields.JOIN_PERIOD))
+                && Optional.ofNullable(chain.steps().get(join.job()))
+                        .filter(step -> step.state() == StepState.NOT_REACHED)
+                        .isEmpty();
     }
 
     /** Those of its last run, or the defaults if it has had none. Empty if they are not kept. */

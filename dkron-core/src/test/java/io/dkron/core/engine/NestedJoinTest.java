@@ -41,6 +41,20 @@ class NestedJoinTest {
         assertThat(pipeline.repair(2, 2)).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", BY_DAY})
+    void aRepairRepeatsAJoinThatHasRunIfTheFailedFirstJobHasNoChainRun(String period) {
+        save(period);
+        pipeline.until(2, 4);
+        pipeline.days.failing.add("extract 03-02");
+        pipeline.rerun("extract", 2, true);
+        new StoreEditor(pipeline.bench)
+                .deleteChainRuns(run -> run.root().value().equals("extract"));
+
+        assertThat(pipeline.repair(2, 2))
+                .containsExactlyInAnyOrder("extract 03-02", "left 03-02", "join 03-02", "publish 03-02");
+    }
+
     private String lastNumber(String job) {
         return Integer.toString(pipeline.last(job, 2).orElseThrow().number());
     }
