@@ -116,20 +116,23 @@ final class ChainRunChooser {
     }
 
     /**
-     * Whether the joins below have the results of what the other first jobs have run. A backfill brings none, and a chain run has left
-     * its results only for the steps that it deferred.
+     * Whether the joins below have the results of their other parents, as far as those have run. A backfill brings none, and a chain
+     * run has left its results only for the steps that it deferred.
      */
     private boolean haveOthersArrived(Job root, WorkUnit unit) {
-        return verdicts.withAllBelow(root, unit)
-                .filter(each -> verdicts.jobOf(each).definition().parents().size() > 1)
-                .allMatch(join -> verdicts.firstJobs(join)
-                        .filter(first -> !first.job().equals(root.name())
-                                && !first.runs().isEmpty())
-                        .allMatch(first -> first.chainRun()
-                                .flatMap(index::chainRun)
-                                .map(index::withSteps)
-                                .filter(chain -> fits(chain) && awaitsOthers(join, chain))
-                                .isPresent()));
+        List<Verdict> below = verdicts.withAllBelow(root, unit).toList();
+        Set<JobName> own = below.stream().map(Verdict::job).collect(Collectors.toSet());
+        return below.stream().allMatch(join -> {
+            ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(join), join.unit());
+            return parents.byParent().keySet().stream()
+                    .filter(parent -> !own.contains(parent))
+                    .flatMap(parent -> parents.last(parent).stream())
+                    .filter(parent -> !parent.runs().isEmpty())
+                    .allMatch(parent -> index.chainRun(parent.runs().get(0).chain())
+                            .map(index::withSteps)
+                            .filter(chain -> fits(chain) && awaitsOthers(join, chain))
+                            .isPresent());
+        });
     }
 
     /** A backfill begins a round anew once its join has run, unlike a period. */

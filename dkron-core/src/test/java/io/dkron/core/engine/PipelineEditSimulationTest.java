@@ -1,16 +1,21 @@
 package io.dkron.core.engine;
 
+import java.util.stream.LongStream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 
 /** {@code -Ddkron.edit.seeds=N} tries more seeds. */
 class PipelineEditSimulationTest {
+    private static final long RESUMED_IN_AN_OUTDATED_CHAIN_RUN = 21_012;
+
     @Test
     void p31ResumesAndRepairsAfterEditsDoTheUndoneWorkAndNoOther() {
         long first = Long.getLong("dkron.tests.seed", 1);
         SoftAssertions seeds = new SoftAssertions();
+        LongStream range = LongStream.range(first, first + Integer.getInteger("dkron.edit.seeds", 300));
 
-        for (long seed = first; seed < first + Integer.getInteger("dkron.edit.seeds", 300); seed++) {
+        for (long seed : LongStream.concat(range, LongStream.of(RESUMED_IN_AN_OUTDATED_CHAIN_RUN))
+                .toArray()) {
             PipelineEditSimulation simulation = new PipelineEditSimulation(seed);
             String name = "seed " + seed;
             seeds.assertThatCode(simulation::run)
