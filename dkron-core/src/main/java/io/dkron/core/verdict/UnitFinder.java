@@ -141,7 +141,16 @@ final class UnitFinder {
         } else if (theirs.axis.names().equals(index.of(job).axis.names())) {
             return List.of(unit.isRequested() ? unit : unit.withZone(zoneOf(theirs)));
         }
-        return unit.isRequested() ? List.of() : between(ancestor, any -> unit.at(), any -> unit.at(), 1);
+        return unit.isRequested() ? List.of() : ofOtherSchedule(theirs, index.of(job), unit);
+    }
+
+    /** A unit that was recorded before the job joined by period or round has no span, and takes today's. */
+    private List<WorkUnit> ofOtherSchedule(JobOutcomes theirs, JobOutcomes own, WorkUnit unit) {
+        if (own.axis.joinsInstants() && unit.span().isEmpty() && !unit.isBesideSchedule()) {
+            WorkUnit joined = index.namer.ofTime(own.job, own.axis, unit.at()).withVariant(unit.variant());
+            return inSpan(theirs, joined, own.followsFirstJobs && !UnitNamer.hasOwnZone(theirs.job));
+        }
+        return between(theirs.job, any -> unit.at(), any -> unit.at(), 1);
     }
 
     private List<WorkUnit> inSpan(JobOutcomes theirs, WorkUnit unit, boolean byLocalTime) {

@@ -22,9 +22,12 @@ final class EditedPipeline {
     private final Random random;
     private final RunBench runs;
     private final String joinPeriod;
+    private final int otherHour;
     private int created;
 
-    EditedPipeline(Random random, RunBench runs) {
+    /** @param otherHour when the other first jobs are due */
+    EditedPipeline(Random random, RunBench runs, int otherHour) {
+        this.otherHour = otherHour;
         this.random = random;
         this.runs = runs;
         joinPeriod = random.nextBoolean() ? "" : ",'join_period':'day'";
@@ -130,7 +133,7 @@ final class EditedPipeline {
         runs.save(
                 job,
                 needs.isEmpty()
-                        ? PipelineBench.daily(2)
+                        ? PipelineBench.daily(job.equals(FIRST) ? 2 : otherHour)
                         : needs.stream()
                                         .map(parent -> "{'job':'" + parent + "'}")
                                         .collect(Collectors.joining(",", "'needs':[", "]"))

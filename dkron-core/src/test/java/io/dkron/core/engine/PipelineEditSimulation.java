@@ -32,6 +32,7 @@ final class PipelineEditSimulation {
     private final VerdictBench pipeline = new VerdictBench();
     private final Bench bench = pipeline.bench;
     private final Random random;
+    private final int otherHour;
     private final EditedPipeline model;
     private final Set<String> original;
     private final Set<String> failing = new HashSet<>();
@@ -47,7 +48,8 @@ final class PipelineEditSimulation {
 
     PipelineEditSimulation(long seed) {
         random = new Random(seed * 0x9E3779B97F4A7C15L);
-        model = new EditedPipeline(random, pipeline.days.runs);
+        otherHour = seed % 2 == 0 ? 2 : 3;
+        model = new EditedPipeline(random, pipeline.days.runs, otherHour);
         original = Set.copyOf(model.jobs());
     }
 
@@ -86,17 +88,32 @@ final class PipelineEditSimulation {
         for (int i = 0; i < endsBeforeEdit && !bench.orders.isEmpty(); i++) {
             end(model.any(bench.orders));
         }
+        if (endsBeforeEdit == Integer.MAX_VALUE) {
+            finishTheDay();
+        }
         for (int i = (random.nextInt(7) + 1) / 2; i > 0; i--) {
             bench.pass(Duration.ofSeconds(2));
             model.edit(bench.orders.stream().map(order -> order.job().value()).collect(Collectors.toSet()));
         }
-        while (!bench.orders.isEmpty()) {
-            end(model.any(bench.orders));
-        }
+        finishTheDay();
         if (random.nextInt(5) == 0) {
             model.log.add("expire");
             expired = true;
             new StoreEditor(bench).deleteChainRuns(any -> random.nextInt(4) > 0);
+        }
+    }
+
+    private void finishTheDay() {
+        endAll();
+        if (bench.now.isBefore(march(DAY, otherHour))) {
+            bench.pass(Duration.between(bench.now, march(DAY, otherHour)));
+            endAll();
+        }
+    }
+
+    private void endAll() {
+        while (!bench.orders.isEmpty()) {
+            end(model.any(bench.orders));
         }
     }
 
