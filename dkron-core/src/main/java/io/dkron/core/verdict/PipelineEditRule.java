@@ -236,7 +236,7 @@ final class PipelineEditRule {
 
     /** Whether a new job above this undone work may stand in place of a deleted one that had succeeded, as after a rename. */
     boolean hasReplacedParent(Verdict verdict, ParentVerdicts parents) {
-        if (!verdict.state().needsRepair() || parents.added().findAny().isEmpty()) {
+        if (verdict.state().isDone() || parents.added().findAny().isEmpty()) {
             return false;
         }
         Stream<JobName> used =
