@@ -6,7 +6,6 @@ import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.OutcomePosition;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.PipelineGraph;
-import io.dkron.core.chain.ResumePlan;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.job.Job;
@@ -187,7 +186,7 @@ public record ResumePreparer(VerdictReader verdicts) {
                     && verdictOf.apply(step).filter(runsElsewhere).isPresent()) {
                 step = step.become(StepState.DEFERRED, StepReason.of(StepReason.PERIOD_JOINED));
                 restarts = false;
-            } else if (restarts || ResumePlan.isResumable(step)) {
+            } else if (restarts || !step.status().countsAsSuccess()) {
                 step = withNewParents(step, verdictOf.apply(step));
             }
             step = withNewestJoined(step, verdictOf.apply(step), steps);
@@ -282,7 +281,7 @@ public record ResumePreparer(VerdictReader verdicts) {
                         && !run.end().oversized());
     }
 
-    /** The step with the parents that it has been given since and that have succeeded, so that a restart gets their results. */
+    /** The step with the parents that it has been given since and that have succeeded, so that it starts with their results. */
     private ChainStep withNewParents(ChainStep step, Optional<Verdict> verdict) {
         if (verdict.isEmpty()) {
             return step;
