@@ -139,7 +139,7 @@ public final class ChainRunExplainer {
                                 + describe(each.why()) + ". Resume from a job above it."))
                 .or(() -> from.isPresent() ? Optional.empty() : refusalForAddedJob(records, plan))
                 .or(() -> from.isEmpty() && plan.restart().isEmpty()
-                        ? adviceForReplacedStep(records.run(), restarted)
+                        ? adviceAfterDeletion(records.run(), restarted)
                         : Optional.empty());
     }
 
@@ -158,18 +158,22 @@ public final class ChainRunExplainer {
         }
         return advisor.insteadOfSkippingParent(work, added.newParents(step), added.deletedAbove(step))
                 .map(advice -> "The resume would start " + step.job()
-                        + " before a job that was inserted above it. To do that, name it with from (--from); "
+                        + " before a job that was inserted above it. To skip that job, resume with from (--from "
+                        + step.job() + "); "
                         + advice);
     }
 
-    /** A resume finds nothing to start if the failed step was renamed. */
-    private Optional<String> adviceForReplacedStep(ChainRun run, List<ChainStep> undone) {
+    /** A resume finds nothing to start if the failed step was renamed or removed. */
+    private Optional<String> adviceAfterDeletion(ChainRun run, List<ChainStep> undone) {
+        if (undone.stream().allMatch(step -> jobs.of(step).isPresent())) {
+            return Optional.empty();
+        }
         return undone.stream()
                 .filter(step -> step.state() == StepState.NOT_REACHED && facts.isVisible(step.job()))
                 .flatMap(step ->
-                        jobs.of(step).stream().flatMap(job -> advisor.forAddedParent(verdicts.of(job, run)).stream()))
+                        jobs.of(step).stream().flatMap(job -> advisor.howToCatchUp(verdicts.of(job, run)).stream()))
                 .findFirst()
-                .map(advice -> "Undone work follows a job that was added after this chain run; " + advice);
+                .map(advice -> "The step at which it stopped was renamed or deleted; " + advice);
     }
 
     /** The same for marking this job as done. */

@@ -6,9 +6,13 @@ import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Tells a caller which job has to run again if a stored result is of no use. It names only jobs that the caller may see. */
@@ -56,22 +60,31 @@ public final class RerunAdvisor {
                 : Optional.empty();
     }
 
-    /** How to do this work; empty unless it is undone and needs an added job. */
-    public Optional<String> forAddedParent(Verdict work) {
+    /** How to do this work; empty unless it is undone although no parent stands in its way. */
+    public Optional<String> howToCatchUp(Verdict work) {
         ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());
         List<Verdict> added = List.copyOf(edits.withAddedAbove(parents.added().toList()));
-        return work.state().needsRepair() && !added.isEmpty()
+        return work.state().needsRepair() && parents.fulfilment() == ParentVerdicts.Fulfilment.MET
                 ? insteadOf(added).or(() -> Optional.of(howToRepair(work, edits.hasReplacedParent(work, parents))))
                 : Optional.empty();
     }
 
-    /** @param includeAdded whether the repair is also to run a job that may be a renamed one */
+    /**
+     * It names the work's own job, since a hidden job can part that from the first one. The range covers the undone work above, which
+     * may be due at other times.
+     *
+     * @param includeAdded whether the repair is also to run a job that may be a renamed one
+     */
     public String howToRepair(Verdict work, boolean includeAdded) {
-        return readableRoot(work)
-                .filter(any -> work.unit().variant().isEmpty())
-                .map(root -> "to run it and the jobs below it: dkron chain repair " + root.name() + " --from "
-                        + work.at() + " --to " + work.at() + (includeAdded ? " --include added" : ""))
-                .orElseGet(() -> howToRerun(work));
+        if (!work.unit().variant().isEmpty()) {
+            return howToRerun(work);
+        }
+        SortedSet<Instant> times = Lineage.reachable(List.of(work), verdicts::above).stream()
+                .filter(each -> each.equals(work) || each.state().needsRepair())
+                .map(Verdict::at)
+                .collect(Collectors.toCollection(TreeSet::new));
+        return "to run all that is missing: dkron chain repair " + work.job() + " --from " + times.first() + " --to "
+                + times.last() + (includeAdded ? " --include added" : "");
     }
 
     String describe(PipelineEditRule.CutOff cut) {

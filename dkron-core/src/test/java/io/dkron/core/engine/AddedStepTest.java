@@ -17,6 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An edit inserts or renames a step of a day that is undone. */
 class AddedStepTest extends EditFixture {
+    private static final String BY_DAY = ",'join_period':'day'";
+
     @ParameterizedTest
     @ValueSource(strings = {"'parent_job':'right'", "'needs':[{'job':'right','when':{'mode':'all'}}]"})
     void aResumeThatWouldSkipAnInsertedParentIsRefusedAndNamesTheRepair(String left) {
@@ -26,7 +28,7 @@ class AddedStepTest extends EditFixture {
 
         assertThat(resumeRefusal(chains.newest()).orElseThrow())
                 .startsWith("The resume would start left before a job that was inserted above it.")
-                .endsWith("dkron chain repair extract --from 2026-03-02T02:00:00Z --to 2026-03-02T02:00:00Z");
+                .endsWith("dkron chain repair left --from 2026-03-02T02:00:00Z --to 2026-03-02T02:00:00Z");
         assertThat(resumeRefusal(chains.newest(), "left")).isEmpty();
         assertThat(resumeRefusal(chains.newest(), "extract")).isEmpty();
         assertThat(rerun("repair", "all")).containsExactly("right", "left");
@@ -41,7 +43,7 @@ class AddedStepTest extends EditFixture {
         pipeline.commands(plan()).forEach(Runnable::run);
         chains.fail("right", 1);
 
-        assertThat(resumeRefusal(first).orElseThrow()).contains("dkron chain repair extract");
+        assertThat(resumeRefusal(first).orElseThrow()).contains("dkron chain repair left");
         assertThat(rerun("repair", "all")).containsExactly("right", "left");
     }
 
@@ -54,7 +56,7 @@ class AddedStepTest extends EditFixture {
         edit("extract", daily(2));
         edit("rates", AFTER_EXTRACT);
 
-        assertThat(resumeRefusal(chains.newest()).orElseThrow()).contains("dkron chain repair extract");
+        assertThat(resumeRefusal(chains.newest()).orElseThrow()).contains("dkron chain repair rates");
         assertThat(rerun("repair", "all")).containsExactly("extract", "rates", "left");
     }
 
@@ -69,7 +71,7 @@ class AddedStepTest extends EditFixture {
         edit("right", AFTER_EXTRACT);
         edit("left", "'parent_job':'right'");
 
-        assertThat(resumeRefusal(chains.newest()).orElseThrow()).contains("dkron chain repair extract");
+        assertThat(resumeRefusal(chains.newest()).orElseThrow()).contains("dkron chain repair left");
         assertThat(rerun("repair", "all")).containsExactly("right", "left");
     }
 
@@ -238,7 +240,7 @@ class AddedStepTest extends EditFixture {
         replaceRates("'parent_job':'prices'");
 
         assertThat(resumeRefusal(chains.newest()).orElseThrow())
-                .endsWith("dkron chain repair extract --from 2026-03-02T02:00:00Z --to 2026-03-02T02:00:00Z");
+                .endsWith("dkron chain repair left --from 2026-03-02T02:00:00Z --to 2026-03-02T02:00:00Z");
         assertThat(rerun("repair", "all")).containsExactly("prices", "left");
     }
 
@@ -302,26 +304,91 @@ class AddedStepTest extends EditFixture {
         assertThat(bench.orders.get(0).variables().upstream().get("right")).containsEntry("rows", "7");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", ",'join_period':'day'"})
-    void aRepairRunsAFailedStepAfterItsNewIndependentParent(String period) {
-        failLeftBeforeRatesEnds();
-        edit("right", daily(2));
-        edit("left", "'needs':[{'job':'extract'},{'job':'right'}]" + period);
+    private void connectRight(String follower, String parent, String period) {
+        edit(follower, "'needs':[{'job':'" + parent + "'},{'job':'right'}]" + period);
+    }
 
+    @ParameterizedTest
+    @CsvSource({"2, ''", "3, ''", "2, day", "3, day"})
+    void aFailedStepWaitsForItsNewIndependentParent(int hour, String period) {
+        failLeftBeforeRatesEnds();
+        passUntil(2, 5);
+        edit("right", daily(hour));
+        connectRight("left", "extract", period.isEmpty() ? "" : BY_DAY);
+
+        assertThat(resumeRefusal(chains.newest()).orElseThrow()).startsWith("The resume would start left before");
         assertThat(rerun("repair", "all")).containsExactly("right", "left");
     }
 
-    @Test
-    void aRepairDoesNotPromiseAStepWhoseNewParentItLeaves() {
+    @ParameterizedTest
+    @CsvSource({"2, ''", "3, ''", "2, day", "3, day"})
+    void anUnreachedStepStaysUndoneWhileItsNewIndependentParentIsUnknown(int hour, String period) {
         beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
         chains.fail("rates", 1);
-        edit("right", daily(2));
-        edit("left", "'needs':[{'job':'rates'},{'job':'right'}]");
+        passUntil(2, 5);
+        edit("right", daily(hour));
+        connectRight("left", "rates", period.isEmpty() ? "" : BY_DAY);
 
         assertThat(plan().follows()).isEmpty();
         assertThat(plan().left())
                 .extracting(left -> left.verdict().job().value())
                 .containsExactly("right", "left");
+        assertThat(rerun("repair", "all")).containsExactly("rates");
+        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(VerdictState.NOT_REACHED);
+
+        pipeline.commands(plan(VerdictState.UNKNOWN)).forEach(Runnable::run);
+
+        assertThat(finishAll("all")).containsExactly("right", "left");
+    }
+
+    private ChainRun failRatesAndEndRightAtThree(int exitCode) {
+        runs.save("right", daily(3));
+        beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
+        chains.fail("rates", 1);
+        passUntil(2, 3);
+        chains.report(bench.orders.remove(0), exitCode, Map.of());
+        return chains.newest();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", BY_DAY})
+    void aResumeReachesAStepWhoseNewIndependentParentHasSucceeded(String period) {
+        ChainRun run = failRatesAndEndRightAtThree(0);
+        connectRight("left", "rates", period);
+
+        pipeline.resume(run);
+
+        assertThat(finishAll("all")).containsExactly("rates", "left");
+    }
+
+    @Test
+    void theAdvisedRepairCoversANewParentThatFailedAtAnotherTime() {
+        ChainRun run = failRatesAndEndRightAtThree(1);
+        connectRight("rates", "extract", "");
+
+        assertThat(resumeRefusal(run).orElseThrow())
+                .endsWith("dkron chain repair rates --from 2026-03-02T02:00:00Z --to 2026-03-02T03:00:00Z");
+    }
+
+    @Test
+    void aResumeNamesTheRepairIfTheFailedStepWasRemoved() {
+        beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
+        chains.fail("rates", 1);
+        edit("left", AFTER_EXTRACT);
+        bench.delete("rates", false);
+
+        assertThat(resumeRefusal(chains.newest()).orElseThrow()).contains("dkron chain repair left");
+        assertThat(rerun("repair", "all")).containsExactly("left");
+    }
+
+    @Test
+    void aRepairOfUnknownWorkDoesNotRepeatARenamedStepAfterARestore() {
+        failLeftBelowRates();
+        new StoreEditor(bench).backUpAndRestore();
+        replaceRates("'parent_job':'prices'");
+
+        assertThat(plan(VerdictState.UNKNOWN).starts()).isEmpty();
+        assertThat(plan(VerdictState.UNKNOWN).left())
+                .anyMatch(left -> left.why().contains("may be a renamed one"));
     }
 }
