@@ -80,7 +80,9 @@ public final class RerunAdvisor {
             return howToRerun(work);
         }
         SortedSet<Instant> times = Lineage.reachable(List.of(work), verdicts::above).stream()
-                .filter(each -> each.equals(work) || each.state().needsRepair())
+                .filter(each -> each.equals(work)
+                        || (each.state().needsRepair()
+                                && caller.may(Role.READ, verdicts.jobOf(each).definition())))
                 .map(Verdict::at)
                 .collect(Collectors.toCollection(TreeSet::new));
         return "to run all that is missing: dkron chain repair " + work.job() + " --from " + times.first() + " --to "
