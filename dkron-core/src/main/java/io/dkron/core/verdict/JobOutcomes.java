@@ -161,6 +161,20 @@ final class JobOutcomes {
         return outer.span().filter(range -> range.contains(at)).isPresent();
     }
 
+    /**
+     * Whether the job has run in this round for one parent's instant. A join of the newest runs does that, until its first start
+     * shows which parent opens the rounds.
+     */
+    boolean hasRunBeforeRounds(WorkUnit round) {
+        return axis.rounds().isPresent()
+                && round.span().stream()
+                        .flatMap(span -> between(span.from(), span.until().minusNanos(1)))
+                        .anyMatch(own -> own.unit.span().isEmpty()
+                                && UnitFinder.isListed(own.unit)
+                                && own.unit.variant().equals(round.variant())
+                                && !own.runs.isEmpty());
+    }
+
     /** The recorded form of the unit, or else the unit itself. */
     WorkUnit recorded(WorkUnit unit) {
         return find(unit).map(UnitRecords::unit).orElse(unit);

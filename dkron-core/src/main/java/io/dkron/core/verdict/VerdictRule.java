@@ -28,6 +28,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
      * @param backfills for each one that has yet to start the unit, whether it starts the followers too
      * @param chains a chain run by its id, if it is kept
      * @param followersRanWithout whether a follower has done that work before it followed the job
+     * @param ranBeforeRounds see {@link JobOutcomes#hasRunBeforeRounds}
      * @param horizon see {@link OutcomeEntry.Horizon}
      * @param horizonAbove the highest of the jobs above
      * @param restored the store's last restore or accepted rollback
@@ -41,6 +42,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
             List<Boolean> backfills,
             Function<String, Optional<ChainRun>> chains,
             BooleanSupplier followersRanWithout,
+            BooleanSupplier ranBeforeRounds,
             long horizon,
             long horizonAbove,
             Optional<Instant> restored) {}
@@ -213,6 +215,8 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                 job.definition().hasParents() ? facts.parents().fulfilment() : ParentVerdicts.Fulfilment.UNKNOWN;
         if (isOff() && fulfilment != ParentVerdicts.Fulfilment.UNKNOWN) {
             return verdict(VerdictState.NOT_NEEDED, StepReason.INACTIVE);
+        } else if (facts.ranBeforeRounds().getAsBoolean()) {
+            return verdict(VerdictState.NOT_NEEDED, StepReason.CONDITION);
         }
         return switch (fulfilment) {
             case CANCELLED -> verdict(VerdictState.CANCELLED, StepReason.PARENTS);
