@@ -124,6 +124,11 @@ public record WorkUnit(String name, Instant at, ZoneId zone, Optional<JoinPeriod
         return LocalDate.ofInstant(at, zone);
     }
 
+    /** Whether it is one day of a daily job. A join by period or round has such units only from before it became one. */
+    public boolean isPlainDate() {
+        return isDated() && span.isEmpty();
+    }
+
     /** Also if an edit has changed whether that instant is the only one of its day. */
     public boolean isSameWork(WorkUnit other) {
         return name.equals(other.name)

@@ -135,9 +135,10 @@ final class ChainRunChooser {
         });
     }
 
-    /** A backfill begins a round anew once its join has run, unlike a period. */
+    /** A backfill begins a round anew once its join has run, unlike a period. Nor does it find a day from before the job joined. */
     private boolean awaitsOthers(Verdict join, ChainRunSteps chain) {
-        return (join.runs().isEmpty() || verdicts.jobOf(join).definition().isSet(JobFields.JOIN_PERIOD))
+        return !join.unit().isPlainDate()
+                && (join.runs().isEmpty() || verdicts.jobOf(join).definition().isSet(JobFields.JOIN_PERIOD))
                 && Optional.ofNullable(chain.steps().get(join.job()))
                         .filter(step -> step.state() == StepState.NOT_REACHED)
                         .isEmpty();
@@ -164,7 +165,7 @@ final class ChainRunChooser {
                                 root.name().equals(job.name()) || !first.runs().isEmpty() || first.isAdded())
                         .flatMap(first -> paramsOf(root, first)
                                 .map(params -> first.isAdded() ? withEarlierParams(params, job, verdict) : params)
-                                .map(params -> created(root, first.unit(), params)))
+                                .map(params -> created(root, first.unit(), params, verdict)))
                         .stream())
                 .findFirst();
     }
@@ -180,8 +181,11 @@ final class ChainRunChooser {
         return all;
     }
 
-    private ChainRunSteps created(Job root, WorkUnit unit, SortedMap<String, String> params) {
-        List<Verdict> all = verdicts.withAllBelow(root, unit).toList();
+    /** @param wanted after an edit, its job can have both a day and a period for the first job's unit */
+    private ChainRunSteps created(Job root, WorkUnit unit, SortedMap<String, String> params, Verdict wanted) {
+        List<Verdict> all = verdicts.withAllBelow(root, unit)
+                .map(each -> each.job().equals(wanted.job()) ? wanted : each)
+                .toList();
         Map<JobName, ChainStep> steps =
                 all.stream().collect(Collectors.toMap(Verdict::job, each -> unreached(each, unit.at())));
         ChainRun.Origin origin = new ChainRun.Origin(

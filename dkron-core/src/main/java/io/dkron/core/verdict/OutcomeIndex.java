@@ -220,7 +220,8 @@ final class OutcomeIndex {
     WorkUnit below(JobOutcomes own, Job parent, WorkUnit unit) {
         Optional<JobOutcomes.UnitRecords> period = unit.span().isPresent()
                 ? own.find(unit)
-                : own.spanning(unit, own.followsFirstJobs && !UnitNamer.hasOwnZone(parent));
+                : beforeJoining(own, unit)
+                        .or(() -> own.spanning(unit, own.followsFirstJobs && !UnitNamer.hasOwnZone(parent)));
         return period.map(JobOutcomes.UnitRecords::unit)
                 .orElseGet(() -> own.recorded(
                         UnitNamer.inherits(own.job)
@@ -229,6 +230,14 @@ final class OutcomeIndex {
                                 : namerBeforeEdit(own, parent, unit)
                                         .map(then -> then.beside(own.job, parent, unit))
                                         .orElseGet(() -> namer.beside(own.job, own.axis, parent, unit))));
+    }
+
+    /** The record of that date from before the job became a join. Under another name, a repair would never complete it. */
+    private static Optional<JobOutcomes.UnitRecords> beforeJoining(JobOutcomes own, WorkUnit unit) {
+        return unit.isPlainDate()
+                        && (own.axis.joinsInstants() || own.axis.roots().size() > 1)
+                ? own.find(unit).filter(records -> records.unit().isPlainDate())
+                : Optional.empty();
     }
 
     /** See {@link UnitNamer#beforeEdit}. */

@@ -144,11 +144,25 @@ final class UnitFinder {
         return unit.isRequested() ? List.of() : ofOtherSchedule(theirs, index.of(job), unit);
     }
 
-    /** A unit that was recorded before the job joined by period or round has no span, and takes today's. */
+    /**
+     * A unit that was recorded before the job became a join has no span. It goes with the parent's work of its date, or else of
+     * today's period or round.
+     */
     private List<WorkUnit> ofOtherSchedule(JobOutcomes theirs, JobOutcomes own, WorkUnit unit) {
-        if (own.axis.joinsInstants() && unit.span().isEmpty() && !unit.isBesideSchedule()) {
+        boolean byLocalTime = own.followsFirstJobs && !UnitNamer.hasOwnZone(theirs.job);
+        List<WorkUnit> ofDate = unit.isPlainDate()
+                ? inSpan(theirs, unit.withSpan(JoinPeriod.DAY.around(unit.at(), unit.zone())), byLocalTime)
+                : List.of();
+        if (ofDate.size() == 1 || (!ofDate.isEmpty() && own.axis.joinsInstants())) {
+            return ofDate;
+        } else if (own.axis.joinsInstants() && unit.span().isEmpty() && !unit.isBesideSchedule()) {
             WorkUnit joined = index.namer.ofTime(own.job, own.axis, unit.at()).withVariant(unit.variant());
-            return inSpan(theirs, joined, own.followsFirstJobs && !UnitNamer.hasOwnZone(theirs.job));
+            JoinPeriod.Range span = joined.span().orElseThrow();
+            // A join of the newest runs has a unit for each parent's instant, and one run serves them all.
+            if (unit.isPlainDate()
+                    || own.between(span.from(), span.until().minusNanos(1)).allMatch(each -> each.runs.isEmpty())) {
+                return inSpan(theirs, joined, byLocalTime);
+            }
         }
         return between(theirs.job, any -> unit.at(), any -> unit.at(), 1);
     }

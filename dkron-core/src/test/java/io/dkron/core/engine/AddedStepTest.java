@@ -309,23 +309,24 @@ class AddedStepTest extends EditFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, ''", "3, ''", "2, day", "3, day"})
+    @CsvSource({"2, ''", "3, ''", "15, ''", "2, day", "3, day"})
     void aFailedStepWaitsForItsNewIndependentParent(int hour, String period) {
         failLeftBeforeRatesEnds();
-        passUntil(2, 5);
+        passUntil(2, 20);
         edit("right", daily(hour));
         connectRight("left", "extract", period.isEmpty() ? "" : BY_DAY);
 
         assertThat(resumeRefusal(chains.newest()).orElseThrow()).startsWith("The resume would start left before");
         assertThat(rerun("repair", "all")).containsExactly("right", "left");
+        assertThat(verdict("left")).isEqualTo("success");
     }
 
     @ParameterizedTest
-    @CsvSource({"2, ''", "3, ''", "2, day", "3, day"})
+    @CsvSource({"2, ''", "3, ''", "15, ''", "2, day", "3, day"})
     void anUnreachedStepStaysUndoneWhileItsNewIndependentParentIsUnknown(int hour, String period) {
         beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
         chains.fail("rates", 1);
-        passUntil(2, 5);
+        passUntil(2, 20);
         edit("right", daily(hour));
         connectRight("left", "rates", period.isEmpty() ? "" : BY_DAY);
 
@@ -339,6 +340,28 @@ class AddedStepTest extends EditFixture {
         pipeline.commands(plan(VerdictState.UNKNOWN)).forEach(Runnable::run);
 
         assertThat(finishAll("all")).containsExactly("right", "left");
+        assertThat(verdict("left")).isEqualTo("success");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFailedDayIsRepairedOnceWithItsOwnResultsAfterItsStepBecameAWeeklyJoin(boolean weekHasRun) {
+        runs.save("extract", daily(2));
+        runs.save("right", daily(3));
+        runs.save("left", AFTER_EXTRACT);
+        pipeline.days.failing.add("left 03-02");
+        pipeline.until(2, 5);
+        connectRight("left", "extract", ",'join_period':'week'");
+        pipeline.until(weekHasRun ? 9 : 3, 5);
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("left 03-02");
+        assertThat(pipeline.last("left", 2).orElseThrow().inputs())
+                .isEqualTo(Map.of("extract", lastNumber("extract"), "right", lastNumber("right")));
+        assertThat(pipeline.repair(2, 8)).isEmpty();
+    }
+
+    private String lastNumber(String job) {
+        return Integer.toString(pipeline.last(job, 2).orElseThrow().number());
     }
 
     private ChainRun failRatesAndEndRightAtThree(int exitCode) {

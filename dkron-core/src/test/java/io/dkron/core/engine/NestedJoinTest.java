@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +54,33 @@ class NestedJoinTest {
 
         assertThat(pipeline.repair(2, 2))
                 .containsExactlyInAnyOrder("extract 03-02", "left 03-02", "join 03-02", "publish 03-02");
+    }
+
+    @Test
+    void aJoinOfTheNewestRunsIsNotRepeatedOnceItsParentsFormRounds() {
+        saveJoinOfDistantParents();
+        pipeline.until(3, 20);
+
+        assertThat(pipeline.repair(2, 3)).isEmpty();
+    }
+
+    @Test
+    void aJoinThatFirstRanInAResumeIsNotRepeatedForItsRound() {
+        saveJoinOfDistantParents();
+        pipeline.days.failing.add("extract 03-02");
+        pipeline.until(2, 20);
+
+        assertThat(pipeline.during(() -> pipeline.resume(pipeline.days.chain("extract", march(2, 2)))))
+                .containsExactly("extract 03-02", "left 03-02", "publish 03-02");
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+    }
+
+    private void saveJoinOfDistantParents() {
+        pipeline.until(2, 1);
+        runs.save("extract", daily(2));
+        runs.save("right", daily(15));
+        runs.save("left", "'needs':[{'job':'extract'},{'job':'right'}]");
+        runs.save("publish", "'parent_job':'left'");
     }
 
     private String lastNumber(String job) {

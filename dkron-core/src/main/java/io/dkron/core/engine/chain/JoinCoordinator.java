@@ -218,6 +218,7 @@ final class JoinCoordinator {
         Map<String, String> values = new TreeMap<>(input.params());
         values.putAll(chain.run().origin().params()); // only a job below may inherit them
         return recordOf(chain, job)
+                .filter(any -> input.unit().filter(WorkUnit::isPlainDate).isEmpty()) // a day from before the job joined
                 .map(join -> newestEnds(chain, job, join))
                 .map(ends -> JoinRule.elsewhere(job.definition().needs(), ends).judge(Join.ALL, Map.of()))
                 .filter(verdict -> verdict.state() == StepState.READY)
