@@ -75,6 +75,9 @@ public final class JoinRule {
 
     /** This rule if the ends of these parents come from other chain runs, in place of those that they have here. */
     public JoinRule deferring(Set<JobName> parents) {
+        if (parents.isEmpty()) {
+            return this;
+        }
         Map<JobName, Position> moved = new HashMap<>(positions);
         Map<JobName, ParentEnd> own = new HashMap<>(ends);
         parents.forEach(parent -> moved.put(parent, Position.DEFERRED));

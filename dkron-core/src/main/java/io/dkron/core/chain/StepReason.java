@@ -108,7 +108,8 @@ public record StepReason(String code, List<JobName> parents, String note) {
             case PARAMS_DIFFER ->
                 names + " ran with another value of an inherited parameter; run all parents with the same";
             case LATER_INSTANT -> "waits for the first job's last instant in this period";
-            case PERIOD_JOINED -> "it has started for this period or round already; to repeat it, run a parent with at";
+            case PERIOD_JOINED ->
+                "another chain run starts it for this period or round, or has started it; to repeat it, run a parent with at";
             case RUNS_UNDER_WAY -> "waits for other runs of its parents in this period or round";
             case RAN_ELSEWHERE -> "it succeeded in a later run for the same instant";
             case TAKEN_OVER -> "another run began for the same instant while it waited";

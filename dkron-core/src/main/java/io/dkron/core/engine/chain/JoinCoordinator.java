@@ -184,9 +184,27 @@ final class JoinCoordinator {
             pending.set(job, left);
         }
         recordOf(chain, job)
+                .or(() -> firstRecord(chain, job, step))
                 .filter(join ->
                         join.ends().keySet().containsAll(job.definition().parents()))
                 .ifPresent(join -> periods.put(join.asJoined()));
+    }
+
+    /** A repair can start a join that no parent has reached in this period or round. A later rerun of one needs the others' ends. */
+    private Optional<PeriodJoin> firstRecord(OpenChainRun chain, JobEntry job, ChainStep step) {
+        if (step.joined().isEmpty()
+                || !periods.isAvailable()
+                || step.unit()
+                        .filter(unit -> unit.span().isPresent() && unit.hasDefaults())
+                        .isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<PeriodJoin> empty = job.definition().isSet(JobFields.JOIN_PERIOD)
+                ? byPeriod.emptyRecord(chain, job).filter(join -> byPeriod.completes(chain, job, join.range()))
+                : roundsOf(job, chains.namerOf(chain.run(), job.job()))
+                        .flatMap(rounds -> byRound(job, rounds))
+                        .map(joiner -> joiner.emptyRecord(chain, job));
+        return empty.map(join -> join.withEnds(collector.merged(job, inputs.exported(chain, job), step.joined())));
     }
 
     /**

@@ -63,8 +63,11 @@ record PeriodJoiner(
 
     /** The record of the job's period that the chain run belongs to. */
     Optional<PeriodJoin> find(OpenChainRun chain, JobEntry job) {
-        return rangeOf(chain, job)
-                .flatMap(range -> periods.find(PeriodJoin.empty(job.job(), range, chains.dateOfJoin(chain, job))));
+        return emptyRecord(chain, job).flatMap(periods::find);
+    }
+
+    Optional<PeriodJoin> emptyRecord(OpenChainRun chain, JobEntry job) {
+        return rangeOf(chain, job).map(range -> PeriodJoin.empty(job.job(), range, chains.dateOfJoin(chain, job)));
     }
 
     /** Empty unless the parent's unit is the last of the period. */

@@ -75,7 +75,7 @@ record RoundJoiner(
         }
     }
 
-    private PeriodJoin emptyRecord(OpenChainRun chain, JobEntry job) {
+    PeriodJoin emptyRecord(OpenChainRun chain, JobEntry job) {
         return PeriodJoin.empty(job.job(), rangeOf(chain.run()), chains.dateOfJoin(chain, job));
     }
 
