@@ -234,16 +234,20 @@ final class PipelineEditRule {
         return Optional.empty();
     }
 
-    /** Whether a new job above this undone work may stand in place of a deleted one that had succeeded, as after a rename. */
+    /** Whether a new job above this work may stand in place of a deleted one that had succeeded, as after a rename. */
     boolean hasReplacedParent(Verdict verdict, ParentVerdicts parents) {
-        if (verdict.state().isDone() || parents.added().findAny().isEmpty()) {
-            return false;
-        }
+        Set<Verdict> added = withAddedAbove(parents.added().toList());
+        return !added.isEmpty()
+                && (added.stream().anyMatch(steps::mayRepeatSuccess)
+                        || Stream.concat(Stream.of(verdict), added.stream().flatMap(verdicts::followers))
+                                .anyMatch(this::hasLostSuccessfulParent));
+    }
+
+    private boolean hasLostSuccessfulParent(Verdict work) {
         Stream<JobName> used =
-                verdict.run().stream().flatMap(run -> run.used().stream()).map(UsedRun::parent);
-        Stream<JobName> former = history.definitions(verdict).limit(1).flatMap(old -> old.parents().stream());
-        return Stream.concat(used, former).anyMatch(parent -> steps.isDeletedSuccess(parent, verdict))
-                || withAddedAbove(parents.added().toList()).stream().anyMatch(steps::mayRepeatSuccess);
+                work.run().stream().flatMap(run -> run.used().stream()).map(UsedRun::parent);
+        Stream<JobName> former = history.definitions(work).limit(1).flatMap(old -> old.parents().stream());
+        return Stream.concat(used, former).anyMatch(parent -> steps.isDeletedSuccess(parent, work));
     }
 
     /** These jobs, and the added ones that have to run before them. */

@@ -35,6 +35,7 @@ final class PipelineEditSimulation {
     private final int otherHour;
     private final EditedPipeline model;
     private final Set<String> original;
+    private final Map<String, Set<String>> originalParents;
     private final Set<String> failing = new HashSet<>();
     private final Set<String> done = new HashSet<>();
 
@@ -51,6 +52,7 @@ final class PipelineEditSimulation {
         otherHour = seed % 2 == 0 ? 2 : 3;
         model = new EditedPipeline(random, pipeline.days.runs, otherHour);
         original = Set.copyOf(model.jobs());
+        originalParents = Map.copyOf(model.parents);
     }
 
     String log() {
@@ -241,11 +243,13 @@ final class PipelineEditSimulation {
         return !isFresh(job) && (below.isEmpty() || willRunBelow.anyMatch(below::contains));
     }
 
-    /** Without its chain run, only a follower that has kept its name shows that a job was renamed. */
+    /** Without its chain run, only a follower of that day that has kept its name shows that a job was renamed. */
     private boolean leftNoTrace(String job) {
         return expired
                 && !original.contains(job)
-                && model.children(job).stream().noneMatch(original::contains);
+                && model.children(job).stream()
+                        .noneMatch(child ->
+                                originalParents.getOrDefault(child, Set.of()).contains(model.workOf(job)));
     }
 
     private boolean isFresh(String job) {

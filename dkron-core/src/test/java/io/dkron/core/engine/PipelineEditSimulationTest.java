@@ -6,7 +6,8 @@ import org.junit.jupiter.api.Test;
 
 /** {@code -Ddkron.edit.seeds=N} tries more seeds. */
 class PipelineEditSimulationTest {
-    private static final long RESUMED_IN_AN_OUTDATED_CHAIN_RUN = 21_012;
+    /** Each has found a fault that the first few hundred do not reach. */
+    private static final long[] REGRESSION_SEEDS = {21_012, 30_327, 31_118, 40_786};
 
     @Test
     void p31ResumesAndRepairsAfterEditsDoTheUndoneWorkAndNoOther() {
@@ -14,8 +15,8 @@ class PipelineEditSimulationTest {
         SoftAssertions seeds = new SoftAssertions();
         LongStream range = LongStream.range(first, first + Integer.getInteger("dkron.edit.seeds", 300));
 
-        for (long seed : LongStream.concat(range, LongStream.of(RESUMED_IN_AN_OUTDATED_CHAIN_RUN))
-                .toArray()) {
+        for (long seed :
+                LongStream.concat(range, LongStream.of(REGRESSION_SEEDS)).toArray()) {
             PipelineEditSimulation simulation = new PipelineEditSimulation(seed);
             String name = "seed " + seed;
             seeds.assertThatCode(simulation::run)
