@@ -101,6 +101,25 @@ class ChainRunsIT {
     }
 
     @Test
+    void aDryRunWithNothingToRestartAnswersWithAnEmptyListAndTheAdvice() {
+        bench.save(Api.shell("cr-gone-top", "@manually", "true"));
+        bench.save(job("cr-gone", "false", "[{'job':'cr-gone-top'}]"));
+        bench.save(job("cr-gone-end", "true", "[{'job':'cr-gone'}]"));
+        bench.start("cr-gone-top");
+        String resume = "/v1/chain-runs/"
+                + awaitNewest("cr-gone-top", is("failed")).path("id").asText() + "/resume";
+        bench.save(job("cr-gone-end", "true", "[{'job':'cr-gone-top'}]"));
+        api.delete("/v1/jobs/cr-gone");
+
+        Api.Answer plan = api.post(resume + "?dry_run");
+
+        assertThat(plan.status()).isEqualTo(200);
+        assertThat(plan.json().path("restarts")).isEmpty();
+        assertThat(plan.json().path("warnings").toString()).contains("dkron chain repair cr-gone-end");
+        assertThat(api.post(resume).status()).isEqualTo(409);
+    }
+
+    @Test
     void rootsWithACommonFollowerAreOnePipeline() {
         List.of("cr-set-y", "cr-set-z", "cr-set-alone")
                 .forEach(name -> bench.save(Api.shell(name, "@manually", "true")));

@@ -181,14 +181,18 @@ public class ChainRunsResource {
         }
         ChainRunRecords records = records(view.run());
         ChainRunExplainer explainer = situations.chainRunExplainer(call.caller());
-        Optional<Outcome> dropping = explainer.droppedWork(records, from).map(Outcome.NotResumable::new);
-        if (dropping.isPresent()) {
-            return CompletableFuture.completedStage(OutcomeMapper.of(call, dropping.get()));
+        Optional<String> dropping = explainer.droppedWork(records, from);
+        boolean isDryRun = call.query().flag("dry_run");
+        // Released clients expect an empty list from a dry run that finds nothing to start.
+        if (dropping.isPresent()
+                && !(isDryRun && from.isEmpty() && view.plannedRestarts().isEmpty())) {
+            return CompletableFuture.completedStage(OutcomeMapper.of(call, new Outcome.NotResumable(dropping.get())));
         }
         List<String> warnings = new ArrayList<>(view.resumeWarnings(from));
+        dropping.ifPresent(warnings::add);
         warnings.addAll(explainer.branchWarnings(records, from));
         warnings.addAll(explainer.newParentWarnings(records, from));
-        if (call.query().flag("dry_run")) {
+        if (isDryRun) {
             List<String> restarts = from.map(List::of).orElseGet(view::plannedRestarts).stream()
                     .filter(job -> from.isEmpty()
                             || view.step(job)
