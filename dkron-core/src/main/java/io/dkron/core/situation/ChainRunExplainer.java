@@ -170,8 +170,8 @@ public final class ChainRunExplainer {
         }
         return undone.stream()
                 .filter(step -> step.state() == StepState.NOT_REACHED && facts.isVisible(step.job()))
-                .flatMap(step ->
-                        jobs.of(step).stream().flatMap(job -> advisor.howToCatchUp(verdicts.of(job, run)).stream()))
+                .flatMap(step -> jobs.of(step).stream()
+                        .flatMap(job -> advisor.howToRepairOverdue(verdicts.of(job, run)).stream()))
                 .findFirst()
                 .map(advice -> "The step at which it stopped was renamed or deleted; " + advice);
     }

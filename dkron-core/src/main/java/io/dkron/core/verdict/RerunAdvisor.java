@@ -61,7 +61,7 @@ public final class RerunAdvisor {
     }
 
     /** How to do this work; empty unless it is undone although no parent stands in its way. */
-    public Optional<String> howToCatchUp(Verdict work) {
+    public Optional<String> howToRepairOverdue(Verdict work) {
         ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());
         List<Verdict> added = List.copyOf(edits.withAddedAbove(parents.added().toList()));
         return work.state().needsRepair() && parents.fulfilment() == ParentVerdicts.Fulfilment.MET
@@ -85,8 +85,17 @@ public final class RerunAdvisor {
                                 && caller.may(Role.READ, verdicts.jobOf(each).definition())))
                 .map(Verdict::at)
                 .collect(Collectors.toCollection(TreeSet::new));
-        return "to run all that is missing: dkron chain repair " + work.job() + " --from " + times.first() + " --to "
-                + times.last() + (includeAdded ? " --include added" : "");
+        String undone = repairCommand(work.job(), times.first(), times.last());
+        if (!includeAdded) {
+            return "to run all that is missing: " + undone;
+        }
+        // With the whole range, it would also run the added jobs for the instants in between that are done.
+        String added = repairCommand(work.job(), work.at(), work.at()) + " --include added";
+        return "to run all that is missing: " + (times.size() == 1 ? added : undone + ", and then " + added);
+    }
+
+    private static String repairCommand(JobName job, Instant from, Instant to) {
+        return "dkron chain repair " + job + " --from " + from + " --to " + to;
     }
 
     String describe(PipelineEditRule.CutOff cut) {

@@ -356,12 +356,9 @@ class AddedStepTest extends EditFixture {
 
         assertThat(pipeline.repair(2, 2)).containsExactly("left 03-02");
         assertThat(pipeline.last("left", 2).orElseThrow().inputs())
-                .isEqualTo(Map.of("extract", lastNumber("extract"), "right", lastNumber("right")));
+                .isEqualTo(
+                        Map.of("extract", pipeline.lastResult("extract", 2), "right", pipeline.lastResult("right", 2)));
         assertThat(pipeline.repair(2, 8)).isEmpty();
-    }
-
-    private String lastNumber(String job) {
-        return Integer.toString(pipeline.last(job, 2).orElseThrow().number());
     }
 
     private ChainRun failRatesAndEndRightAtThree(int exitCode) {
@@ -391,6 +388,20 @@ class AddedStepTest extends EditFixture {
 
         assertThat(resumeRefusal(run).orElseThrow())
                 .endsWith("dkron chain repair rates --from 2026-03-02T02:00:00Z --to 2026-03-02T03:00:00Z");
+    }
+
+    @Test
+    void theAdvisedRepairIncludesAddedJobsOnlyForTheUndoneInstant() {
+        runs.save("right", daily(3));
+        ChainRun run = failLeftBelowRates();
+        passUntil(2, 3);
+        chains.fail("right", 1);
+        replaceRates("'needs':[{'job':'prices'},{'job':'right'}]");
+
+        assertThat(resumeRefusal(run).orElseThrow())
+                .endsWith(
+                        "dkron chain repair left --from 2026-03-02T02:00:00Z --to 2026-03-02T03:00:00Z, and then "
+                                + "dkron chain repair left --from 2026-03-02T02:00:00Z --to 2026-03-02T02:00:00Z --include added");
     }
 
     @Test

@@ -273,6 +273,11 @@ final class VerdictBench {
                 .toList();
     }
 
+    /** The result of the job's last process for that day. */
+    String lastResult(String job, int day) {
+        return Integer.toString(last(job, day).orElseThrow().number());
+    }
+
     Optional<Process> last(String job, int day) {
         return processes.stream()
                 .filter(process -> process.job().equals(job) && process.day().equals("03-%02d".formatted(day)))
