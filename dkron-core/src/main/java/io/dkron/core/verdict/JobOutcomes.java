@@ -70,6 +70,8 @@ final class JobOutcomes {
     /** See {@link UnitNamer#followsFirstJobs}. */
     final boolean followsFirstJobs;
 
+    final JoinUnitMapper mapper;
+
     /** Oldest first. */
     final List<ScheduleChange> changes = new ArrayList<>();
 
@@ -93,14 +95,16 @@ final class JobOutcomes {
 
     private final Set<ZoneId> zones = new HashSet<>(); // of the periods and rounds
 
-    JobOutcomes(Job job, InstantAxis axis, boolean followsFirstJobs) {
+    JobOutcomes(Job job, InstantAxis axis, boolean followsFirstJobs, JoinUnitMapper mapper) {
+        this.mapper = mapper;
         this.followsFirstJobs = followsFirstJobs;
         this.job = job;
         this.axis = axis;
     }
 
     /** Lists the unit, unless the same work is listed already. */
-    UnitRecords open(WorkUnit unit) {
+    UnitRecords open(WorkUnit recorded) {
+        WorkUnit unit = mapper.map(recorded);
         return find(unit).orElseGet(() -> {
             UnitRecords added = new UnitRecords(unit);
             byName.put(unit.name(), added);
@@ -130,7 +134,8 @@ final class JobOutcomes {
         }
     }
 
-    Optional<UnitRecords> find(WorkUnit unit) {
+    Optional<UnitRecords> find(WorkUnit wanted) {
+        WorkUnit unit = mapper.map(wanted);
         return Optional.ofNullable(byName.get(unit.name()))
                 .or(() -> at(unit.at()).filter(own -> own.unit.isSameWork(unit)).findFirst());
     }
@@ -159,20 +164,6 @@ final class JobOutcomes {
     static boolean belongs(WorkUnit inner, WorkUnit outer, boolean byLocalTime) {
         Instant at = byLocalTime && outer.isDated() ? inner.localTimeIn(outer.zone()) : inner.at();
         return outer.span().filter(range -> range.contains(at)).isPresent();
-    }
-
-    /**
-     * Whether the job has run in this round for one parent's instant. A join of the newest runs does that, until its first start
-     * shows which parent opens the rounds.
-     */
-    boolean hasRunBeforeRounds(WorkUnit round) {
-        return axis.rounds().isPresent()
-                && round.span().stream()
-                        .flatMap(span -> between(span.from(), span.until().minusNanos(1)))
-                        .anyMatch(own -> own.unit.span().isEmpty()
-                                && UnitFinder.isListed(own.unit)
-                                && own.unit.variant().equals(round.variant())
-                                && !own.runs.isEmpty());
     }
 
     /** The recorded form of the unit, or else the unit itself. */

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -86,7 +87,11 @@ final class OutcomeIndex {
     private void load(Job job) {
         marker(); // before any outcome, since the leader tells by it what the reader may have missed
         InstantAxis axis = axisOf(job);
-        JobOutcomes own = new JobOutcomes(job, axis, axis.joinsInstants() && namer.followsFirstJobs(job, axis));
+        JobOutcomes own = new JobOutcomes(
+                job,
+                axis,
+                axis.joinsInstants() && namer.followsFirstJobs(job, axis),
+                new JoinUnitMapper(namer, job, axis, scheduleChanges(axis)));
         byJob.put(job.name(), own);
         List<ChainRunSteps> open = chainRunsOf(job)
                 .filter(chain -> chain.finishedAt().isEmpty())
@@ -106,6 +111,7 @@ final class OutcomeIndex {
         LegacyRecordConverter legacy = new LegacyRecordConverter(this, own);
         legacy.expireUncertain(records);
         List<List<Execution>> unnamed = addExecutions(own, records);
+        own.mapper.read(records.values());
         records.values().stream()
                 .sorted(Comparator.comparingLong(OutcomeRecord::version))
                 .forEachOrdered(own::add);
@@ -117,6 +123,15 @@ final class OutcomeIndex {
             own.horizonAbove = Math.max(own.horizonAbove, Math.max(above.horizon, above.horizonAbove));
             above.all().map(JobOutcomes.UnitRecords::unit).toList().forEach(unit -> own.open(below(own, parent, unit)));
         }
+    }
+
+    /** When the schedules of these first jobs were edited, as far as their records have been read. */
+    NavigableSet<Instant> scheduleChanges(InstantAxis axis) {
+        return axis.roots().stream()
+                .flatMap(root -> Stream.ofNullable(byJob.get(root.name())))
+                .flatMap(root -> root.changes.stream())
+                .map(ScheduleChange::at)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Jobs that inherit share their parent's axis, which spares a walk to the roots for each. */

@@ -8,6 +8,7 @@ import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
@@ -179,45 +180,59 @@ public record ResumePreparer(VerdictReader verdicts) {
         Set<JobName> updated = new HashSet<>();
         Map<JobName, Long> seen = new HashMap<>();
         for (ChainStep stored : chain.steps()) {
-            ChainStep step = steps.get(stored.job());
-            boolean restarts = outdated.contains(step.job())
-                    || (hasAdoptedParent(step, steps) && isOverdue(step, verdictOf.apply(step)));
-            if ((restarts || !(step.status().countsAsSuccess() || step.state() == StepState.DEFERRED))
-                    && verdictOf.apply(step).filter(runsElsewhere).isPresent()) {
-                step = step.become(StepState.DEFERRED, StepReason.of(StepReason.PERIOD_JOINED));
-                restarts = false;
-            } else if (restarts || !step.status().countsAsSuccess()) {
-                step = withNewParents(step, verdictOf.apply(step));
-            }
-            step = withNewestJoined(step, verdictOf.apply(step), steps);
-            if (restarts && (step.state() != StepState.FAILED || step.status().isTolerated())) {
-                step = step.become(StepState.SKIPPED, StepReason.of(StepReason.OUTDATED));
-            }
+            ChainStep known = steps.get(stored.job());
+            Optional<Verdict> verdict = verdictOf.apply(known);
+            boolean isDue =
+                    outdated.contains(known.job()) || (hasAdoptedParent(known, steps) && isOverdue(known, verdict));
+            boolean isDeferred = (isDue || !(known.status().countsAsSuccess() || known.state() == StepState.DEFERRED))
+                    && verdict.filter(runsElsewhere).isPresent();
+            ChainStep step = isDeferred
+                    ? withNewestJoined(
+                            known.become(StepState.DEFERRED, StepReason.of(StepReason.PERIOD_JOINED)), verdict, steps)
+                    : refreshed(known, verdict, steps, isDue);
             if (!step.equals(stored)) {
                 updated.add(step.job());
             }
-            Optional<Verdict> verdict = verdictOf.apply(step);
             verdict.ifPresent(its -> seen.put(stored.job(), versionOf(its)));
-            // The records of an older version have no units.
+            // The records of an older version have no units, and an instant may have become part of a round.
             prepared.add(step.unit()
+                    .filter(unit -> verdict.filter(its -> isMapped(unit, its)).isEmpty())
                     .or(() -> verdict.flatMap(its -> its.unitFor(chain.run().at())))
                     .map(step::withUnit)
                     .orElse(step));
-            if (restarts) { // its period or round has the result that came last, which may be an older run's
+            if (isDue && !isDeferred) {
+                // Its period or round has the result that came last, which may be an older run's.
                 step.needs().stream()
                         .flatMap(need -> Stream.ofNullable(steps.get(need.job())))
                         .filter(parent -> isNewestSuccess(parent, verdictOf.apply(parent)))
                         .forEach(parent -> updated.add(parent.job()));
             }
         }
-        ChainRun run = prepared.stream()
-                .filter(step -> chain.run().unit().isEmpty()
-                        && step.job().equals(chain.run().root()))
+        return new ChainRunRecords(withUnit(chain.run(), prepared), prepared, updated, seen, readAt(), false);
+    }
+
+    /** The step with the newest results of its parents. @param restarts whether the resume is to start it, whatever its state */
+    private ChainStep refreshed(
+            ChainStep step, Optional<Verdict> verdict, Map<JobName, ChainStep> steps, boolean restarts) {
+        ChainStep fresh = withNewestJoined(
+                restarts || !step.status().countsAsSuccess() ? withNewParents(step, verdict) : step, verdict, steps);
+        return restarts && (step.state() != StepState.FAILED || step.status().isTolerated())
+                ? fresh.become(StepState.SKIPPED, StepReason.of(StepReason.OUTDATED))
+                : fresh;
+    }
+
+    private boolean isMapped(WorkUnit unit, Verdict verdict) {
+        return !verdicts.index().of(verdicts.jobOf(verdict)).mapper.map(unit).equals(unit);
+    }
+
+    /** A chain run of an older version has no unit, and gets that of its first job. */
+    private static ChainRun withUnit(ChainRun run, List<ChainStep> steps) {
+        return steps.stream()
+                .filter(step -> run.unit().isEmpty() && step.job().equals(run.root()))
                 .flatMap(step -> step.unit().stream())
                 .findFirst()
-                .map(chain.run()::withUnit)
-                .orElse(chain.run());
-        return new ChainRunRecords(run, prepared, updated, seen, readAt(), false);
+                .map(run::withUnit)
+                .orElse(run);
     }
 
     private Optional<Job> jobOf(ChainStep step) {
@@ -287,6 +302,12 @@ public record ResumePreparer(VerdictReader verdicts) {
             return step;
         }
         Job job = verdicts.jobOf(verdict.get());
+        if (step.needs().stream()
+                .map(Need::job)
+                .toList()
+                .containsAll(job.definition().parents())) {
+            return step;
+        }
         Set<JobName> gained = verdicts.parentsOf(job, verdict.get().unit())
                 .met()
                 .filter(parent -> success(parent).isPresent())

@@ -5,7 +5,6 @@ import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
-import io.dkron.core.outcome.ScheduleChange;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -14,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -77,11 +77,8 @@ final class UnitFinder {
         if (to.isBefore(from)) {
             return Stream.empty();
         }
-        Instant edited = own.axis.roots().stream()
-                .flatMap(root -> index.of(root).changes.stream())
-                .map(ScheduleChange::at)
-                .max(Comparator.naturalOrder())
-                .orElse(Instant.MIN);
+        Instant edited =
+                Objects.requireNonNullElse(index.scheduleChanges(own.axis).floor(Instant.MAX), Instant.MIN);
         List<WorkUnit> before = own.between(earlier(from), later(edited.isBefore(to) ? edited : to))
                 .map(JobOutcomes.UnitRecords::unit)
                 .filter(unit -> isListed(unit) && unit.at().isBefore(edited))
@@ -144,24 +141,19 @@ final class UnitFinder {
         return unit.isRequested() ? List.of() : ofOtherSchedule(theirs, index.of(job), unit);
     }
 
-    /**
-     * A unit that was recorded before the job became a join has no span. It goes with the parent's work of its date, or else of
-     * today's period or round.
-     */
+    /** A day from before the job became a join has no span. It goes with the parent's work of its date, or else of today's period. */
     private List<WorkUnit> ofOtherSchedule(JobOutcomes theirs, JobOutcomes own, WorkUnit unit) {
-        boolean byLocalTime = own.followsFirstJobs && !UnitNamer.hasOwnZone(theirs.job);
-        List<WorkUnit> ofDate = unit.isPlainDate()
-                ? inSpan(theirs, unit.withSpan(JoinPeriod.DAY.around(unit.at(), unit.zone())), byLocalTime)
-                : List.of();
-        if (ofDate.size() == 1 || (!ofDate.isEmpty() && own.axis.joinsInstants())) {
-            return ofDate;
-        } else if (own.axis.joinsInstants() && unit.span().isEmpty() && !unit.isBesideSchedule()) {
-            WorkUnit joined = index.namer.ofTime(own.job, own.axis, unit.at()).withVariant(unit.variant());
-            JoinPeriod.Range span = joined.span().orElseThrow();
-            // A join of the newest runs has a unit for each parent's instant, and one run serves them all.
-            if (unit.isPlainDate()
-                    || own.between(span.from(), span.until().minusNanos(1)).allMatch(each -> each.runs.isEmpty())) {
-                return inSpan(theirs, joined, byLocalTime);
+        if (unit.isPlainDate()) {
+            boolean byLocalTime = own.followsFirstJobs && !UnitNamer.hasOwnZone(theirs.job);
+            List<WorkUnit> ofDate =
+                    inSpan(theirs, unit.withSpan(JoinPeriod.DAY.around(unit.at(), unit.zone())), byLocalTime);
+            if (ofDate.size() == 1 || (!ofDate.isEmpty() && own.axis.joinsInstants())) {
+                return ofDate;
+            } else if (own.axis.joinsInstants()) {
+                return inSpan(
+                        theirs,
+                        index.namer.ofTime(own.job, own.axis, unit.at()).withVariant(unit.variant()),
+                        byLocalTime);
             }
         }
         return between(theirs.job, any -> unit.at(), any -> unit.at(), 1);

@@ -260,7 +260,6 @@ public final class VerdictReader {
                     backfillsOf(job, unit),
                     index::chainRun,
                     () -> followersRanWithout(job, unit),
-                    () -> own.hasRunBeforeRounds(unit),
                     own.horizon,
                     own.horizonAbove,
                     index.restored());

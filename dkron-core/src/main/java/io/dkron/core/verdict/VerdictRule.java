@@ -28,7 +28,6 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
      * @param backfills for each one that has yet to start the unit, whether it starts the followers too
      * @param chains a chain run by its id, if it is kept
      * @param followersRanWithout whether a follower has done that work before it followed the job
-     * @param ranBeforeRounds see {@link JobOutcomes#hasRunBeforeRounds}
      * @param horizon see {@link OutcomeEntry.Horizon}
      * @param horizonAbove the highest of the jobs above
      * @param restored the store's last restore or accepted rollback
@@ -42,7 +41,6 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
             List<Boolean> backfills,
             Function<String, Optional<ChainRun>> chains,
             BooleanSupplier followersRanWithout,
-            BooleanSupplier ranBeforeRounds,
             long horizon,
             long horizonAbove,
             Optional<Instant> restored) {}
@@ -215,8 +213,6 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                 job.definition().hasParents() ? facts.parents().fulfilment() : ParentVerdicts.Fulfilment.UNKNOWN;
         if (isOff() && fulfilment != ParentVerdicts.Fulfilment.UNKNOWN) {
             return verdict(VerdictState.NOT_NEEDED, StepReason.INACTIVE);
-        } else if (facts.ranBeforeRounds().getAsBoolean()) {
-            return verdict(VerdictState.NOT_NEEDED, StepReason.CONDITION);
         }
         return switch (fulfilment) {
             case CANCELLED -> verdict(VerdictState.CANCELLED, StepReason.PARENTS);
@@ -241,13 +237,13 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
         };
     }
 
-    /** If a failed branch kept the job from running, removing that branch must not complete the day. */
+    /** If a failed branch kept the job from running, removing that branch or inserting a join must not complete the day. */
     private Verdict withoutNeededParent() {
         return own.decision()
                 .filter(decision -> decision.state() == StepState.NOT_REACHED
                         && !decision.end().isNotNeeded()
                         && decision.reason().code().equals(StepReason.CONDITION)
-                        && wereDeadEndsBefore(decision))
+                        && (wereDeadEndsBefore(decision) || facts.parents().lacksDailyRun(own.unit())))
                 .map(decision -> unlessRestored(decision, VerdictState.NOT_REACHED, StepReason.CONDITION))
                 .orElseGet(() -> verdict(
                         VerdictState.NOT_NEEDED,
