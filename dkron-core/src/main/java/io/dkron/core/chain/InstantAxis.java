@@ -68,6 +68,13 @@ public record InstantAxis(PipelineGraph graph, List<Job> roots, Optional<Job> pe
         return periodic.isPresent() || rounds.isPresent();
     }
 
+    /** Whether the job with this axis is at or below a join of the newest runs. */
+    public boolean joinsNewestRuns(Job job) {
+        return roots.size() > 1
+                && !joinsInstants()
+                && graph.joinsAbove(job).stream().anyMatch(join -> joinsIndependentParents(graph, join));
+    }
+
     /** Whether a root has a recurring schedule. */
     public boolean isScheduled() {
         return roots.stream()

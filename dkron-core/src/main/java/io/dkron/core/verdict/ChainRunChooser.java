@@ -112,14 +112,23 @@ final class ChainRunChooser {
                         .allMatch(join ->
                                 index.namerBeforeEdit(index.of(join), job, unit).isEmpty())
                 && paramsOf(job, verdict).equals(Optional.of(defaults))
-                && haveOthersArrived(job, unit);
+                && !mayCompleteNewestJoin(job, verdict)
+                && joinsHaveOtherResults(job, unit);
+    }
+
+    /** Whether a join of the newest runs may wait for the repetition of this run. A backfill would not start it. */
+    private boolean mayCompleteNewestJoin(Job root, Verdict verdict) {
+        return !verdict.runs().isEmpty()
+                && root.state().newestInstant().filter(verdict.at()::isBefore).isEmpty()
+                && source.withDescendants(root.name()).stream()
+                        .anyMatch(job -> index.of(job).axis.joinsNewestRuns(job));
     }
 
     /**
      * Whether the joins below have the results of their other parents, as far as those have run. A backfill brings none, and a chain
      * run has left its results only for the steps that it deferred.
      */
-    private boolean haveOthersArrived(Job root, WorkUnit unit) {
+    private boolean joinsHaveOtherResults(Job root, WorkUnit unit) {
         List<Verdict> below = verdicts.withAllBelow(root, unit).toList();
         Set<JobName> own = below.stream().map(Verdict::job).collect(Collectors.toSet());
         return below.stream().allMatch(join -> {
@@ -130,13 +139,13 @@ final class ChainRunChooser {
                     .filter(parent -> !parent.runs().isEmpty())
                     .allMatch(parent -> index.chainRun(parent.runs().get(0).chain())
                             .map(index::withSteps)
-                            .filter(chain -> fits(chain) && awaitsOthers(join, chain))
+                            .filter(chain -> fits(chain) && hasLeftResultsFor(join, chain))
                             .isPresent());
         });
     }
 
     /** A backfill begins a round anew once its join has run, unlike a period. Nor does it find a day from before the job joined. */
-    private boolean awaitsOthers(Verdict join, ChainRunSteps chain) {
+    private boolean hasLeftResultsFor(Verdict join, ChainRunSteps chain) {
         return !join.unit().isPlainDate()
                 && (join.runs().isEmpty() || verdicts.jobOf(join).definition().isSet(JobFields.JOIN_PERIOD))
                 && Optional.ofNullable(chain.steps().get(join.job()))

@@ -29,6 +29,9 @@ public final class RepairPlanner {
             "a new job above it may be a renamed one whose work is done; to run that job too,"
                     + " repair only this instant and include added steps";
 
+    private static final String NO_DAILY_RUN =
+            "a join of the newest runs was inserted above it, and has no run for each day; set join_period on that join";
+
     private final VerdictReader verdicts;
     private final Caller caller;
     private final Set<VerdictState> included;
@@ -45,6 +48,10 @@ public final class RepairPlanner {
     private final Set<Verdict> required;
 
     private final Set<Verdict> reached = new HashSet<>();
+
+    /** The successes that the repair outdates and cannot repeat. Nothing may start on their results. */
+    private final Set<Verdict> turningStale = new HashSet<>();
+
     private final Map<String, RepairPlan.Resume> resumes = new LinkedHashMap<>();
     private final Map<JobName, RepairPlan.Range> backfills = new LinkedHashMap<>();
     private final List<Verdict> follows = new ArrayList<>();
@@ -156,7 +163,12 @@ public final class RepairPlanner {
                 && !wouldRepeatParent(verdict, parents)) {
             require(parents);
         }
-        boolean lacksParent = isFollowing && parents.staysBrokenWithout(reached, this::mayHaveSucceeded);
+        boolean lacksParent = isFollowing
+                ? parents.staysBrokenWithout(reached, this::mayHaveSucceeded)
+                : !ParentVerdicts.needsAny(job) && parents.all().anyMatch(turningStale::contains);
+        if (lacksParent && verdict.state() == VerdictState.SUCCESS) {
+            turningStale.add(verdict);
+        }
         if (isSuccess
                 && (!isFollowing
                         || lacksParent
@@ -174,10 +186,18 @@ public final class RepairPlanner {
         reached.add(verdict);
         if (isFollowing) {
             follows.add(verdict);
-            if (BranchRule.appliesTo(job.definition()) || parents.all().anyMatch(conditional::contains)) {
+            if (BranchRule.appliesTo(job.definition())
+                    || joinsNewestRuns(job, verdict)
+                    || parents.all().anyMatch(conditional::contains)) {
                 conditional.add(verdict);
             }
         }
+    }
+
+    /** Such a join starts only if its other parents have ended since its last start, and no later run has overtaken this one. */
+    private boolean joinsNewestRuns(Job job, Verdict verdict) {
+        return verdicts.index().of(job).axis.joinsNewestRuns(job)
+                && !verdict.unit().isPlainDate();
     }
 
     private boolean mayHaveSucceeded(Verdict unknown) {
@@ -191,6 +211,9 @@ public final class RepairPlanner {
     }
 
     private String whyBlocked(Verdict verdict, ParentVerdicts parents) {
+        if (parents.lacksDailyRun(verdict.unit())) {
+            return NO_DAILY_RUN;
+        }
         return wouldRepeatParent(verdict, parents) ? REPLACED : BLOCKED;
     }
 
@@ -263,7 +286,8 @@ public final class RepairPlanner {
                 && parents.all().noneMatch(parent -> parent.state() == VerdictState.UNKNOWN && !parent.isForgotten());
         // A join of the newest runs has no verdict of each parent for its instant.
         boolean joinedBefore = fulfilment == ParentVerdicts.Fulfilment.NOT_NEEDED
-                && !verdict.runs().isEmpty();
+                && !verdict.runs().isEmpty()
+                && !parents.lacksDailyRun(verdict.unit());
         return parents.hasStale()
                 || parents.added().findAny().isPresent()
                 || !(fulfilment == ParentVerdicts.Fulfilment.MET || forgotten || joinedBefore);

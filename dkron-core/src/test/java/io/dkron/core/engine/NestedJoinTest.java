@@ -4,6 +4,8 @@ import static io.dkron.core.engine.PipelineBench.daily;
 import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.access.Caller;
+import io.dkron.core.verdict.RepairPlan;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -37,8 +39,8 @@ class NestedJoinTest {
         pipeline.during(() -> pipeline.resume(pipeline.days.chain("extract", march(2, 2)), "extract"));
 
         assertThat(pipeline.last("publish", 2).orElseThrow().inputs())
-                .containsEntry("left", lastNumber("left"))
-                .containsEntry("join", lastNumber("join"));
+                .containsEntry("left", pipeline.lastResult("left", 2))
+                .containsEntry("join", pipeline.lastResult("join", 2));
         assertThat(pipeline.repair(2, 2)).isEmpty();
     }
 
@@ -75,16 +77,45 @@ class NestedJoinTest {
         assertThat(pipeline.repair(2, 2)).isEmpty();
     }
 
+    @Test
+    void theFirstRoundOfDistantParentsHasOneVerdict() {
+        saveJoinOfDistantParents();
+        pipeline.days.failing.add("extract 03-02");
+        pipeline.until(2, 20);
+
+        assertThat(pipeline.plan(2, 2, Caller.SYSTEM).follows())
+                .extracting(verdict -> verdict.job() + " " + verdict.unit().name())
+                .containsExactly("left 2026-03-02", "publish 2026-03-02");
+        assertThat(pipeline.repair(2, 2)).containsExactly("extract 03-02", "left 03-02", "publish 03-02");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", BY_DAY})
+    void aRepairLeavesAFailedStepBelowAJoinThatItOutdatesAndCannotRepeat(String period) {
+        runs.save("extract", daily(2));
+        runs.save("rates", daily(3));
+        runs.save("right", daily(3));
+        runs.save("join", "'parent_job':'extract'");
+        runs.save("publish", "'parent_job':'join'");
+        runs.save("left", "'parent_job':'rates'");
+        pipeline.days.failing.addAll(List.of("left 03-02", "right 03-02", "publish 03-02"));
+        pipeline.until(2, 4);
+        runs.save("join", "'needs':[{'job':'extract'},{'job':'left'},{'job':'right'}]" + period);
+        runs.save("right", daily(3) + ",'disabled':true");
+
+        RepairPlan plan = pipeline.plan(2, 2, Caller.SYSTEM);
+
+        assertThat(plan.starts()).extracting(verdict -> verdict.job().value()).containsExactly("left");
+        assertThat(plan.left()).extracting(left -> left.verdict().job().value()).containsExactly("right", "publish");
+        assertThat(pipeline.repair(2, 2)).containsExactly("left 03-02");
+    }
+
     private void saveJoinOfDistantParents() {
         pipeline.until(2, 1);
         runs.save("extract", daily(2));
         runs.save("right", daily(15));
         runs.save("left", "'needs':[{'job':'extract'},{'job':'right'}]");
         runs.save("publish", "'parent_job':'left'");
-    }
-
-    private String lastNumber(String job) {
-        return Integer.toString(pipeline.last(job, 2).orElseThrow().number());
     }
 
     @ParameterizedTest

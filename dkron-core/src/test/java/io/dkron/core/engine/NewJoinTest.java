@@ -1,0 +1,128 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.engine.PipelineBench.daily;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.access.Caller;
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.verdict.RepairPlan;
+import io.dkron.core.verdict.VerdictState;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Undone work after an edit has connected its pipeline with another first job. */
+class NewJoinTest {
+    private static final String BOTH = "'needs':[{'job':'extract'},{'job':'rates'}]";
+    private static final String BY_DAY = ",'join_period':'day'";
+    private static final String TWICE_A_DAY = "'schedule':'0 0 3,15 * * *'";
+
+    private final VerdictBench pipeline = new VerdictBench();
+    private final RunBench runs = pipeline.days.runs;
+
+    private void edit(String job, String fields) {
+        pipeline.bench.pass(Duration.ofSeconds(2));
+        runs.save(job, fields);
+    }
+
+    private void failOnTheSecond(String job, String rates) {
+        pipeline.until(2, 1);
+        runs.save("extract", daily(2));
+        runs.save("rates", rates);
+        runs.save("publish", "'parent_job':'extract'");
+        pipeline.days.failing.add(job + " 03-02");
+        pipeline.until(2, 20);
+    }
+
+    private void connectFailedHour(boolean parentFailed) {
+        pipeline.until(2, 1);
+        runs.save("extract", "'schedule':'0 0 0/6 * * *'");
+        runs.save("rates", "'schedule':'0 0 1/6 * * *'");
+        runs.save("left", "'parent_job':'extract'");
+        pipeline.days.failing.addAll(parentFailed ? List.of("left 03-02", "rates 03-02") : List.of("left 03-02"));
+        pipeline.until(2, 8);
+        edit("left", BOTH);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {"left | 'parent_job':'extract'", "rates | 'schedule':'0 0 2/6 * * *'"})
+    void aRepairedHourStaysDoneAfterAnotherEdit(String job, String fields) {
+        connectFailedHour(true);
+        pipeline.repair(2, 2);
+
+        edit(job, fields);
+
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFailedHourGetsTheResultOfItsNewParentOfThatRound(boolean parentFailed) {
+        connectFailedHour(parentFailed);
+
+        assertThat(pipeline.repair(2, 2))
+                .isEqualTo(parentFailed ? List.of("rates 03-02", "left 03-02") : List.of("left 03-02"));
+        assertThat(pipeline.last("left", 2).orElseThrow().inputs())
+                .containsEntry("extract", pipeline.lastResult("extract", 2))
+                .containsEntry("rates", pipeline.lastResult("rates", 2));
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"extract", "publish"})
+    void aDayStaysUndoneBelowAnInsertedJoinOfTheNewestRuns(String failed) {
+        failOnTheSecond(failed, TWICE_A_DAY);
+        edit("join", BOTH);
+        edit("publish", "'parent_job':'join'");
+
+        assertThat(pipeline.repair(2, 2)).doesNotContain("publish 03-02");
+        assertThat(pipeline.plan(2, 2, Caller.SYSTEM).left())
+                .extracting(left -> left.verdict().job() + ": " + left.why())
+                .singleElement()
+                .asString()
+                .startsWith("publish: a join of the newest runs was inserted above it");
+
+        edit("join", BOTH + BY_DAY);
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("join 03-02", "publish 03-02");
+        assertThat(pipeline.verdict("publish", 2).state()).isEqualTo(VerdictState.SUCCESS);
+    }
+
+    @Test
+    void aRepairReachesAJoinOfTheNewestRunsAlsoInANewChainRun() {
+        pipeline.until(2, 1);
+        runs.save("extract", daily(2));
+        runs.save("rates", TWICE_A_DAY);
+        runs.save("join", BOTH);
+        pipeline.days.failing.add("extract 03-02");
+        pipeline.until(2, 20);
+        edit("left", "'parent_job':'extract'");
+
+        RepairPlan plan = pipeline.plan(2, 2, Caller.SYSTEM);
+
+        assertThat(plan.conditional())
+                .extracting(verdict -> verdict.job().value())
+                .containsExactly("join");
+        assertThat(pipeline.repair(2, 2)).containsExactlyInAnyOrder("extract 03-02", "left 03-02", "join 03-02");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", BY_DAY})
+    void aResumeRepeatsAnInsertedJoinThatOnlyARepairHasStarted(String period) {
+        failOnTheSecond("publish", daily(3));
+        ChainRun first = pipeline.chains.newest();
+        edit("join", BOTH + period);
+        edit("publish", "'parent_job':'join'");
+        assertThat(pipeline.repair(2, 2)).containsExactly("join 03-02", "publish 03-02");
+
+        assertThat(pipeline.during(() -> pipeline.resume(first, "extract")))
+                .containsExactly("extract 03-02", "join 03-02", "publish 03-02");
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+    }
+}
