@@ -144,13 +144,17 @@ final class JoinCoordinator {
      */
     private void keepForRound(OpenChainRun chain, JobEntry job, JoinRule.Verdict verdict) {
         boolean isBlocked = verdict.reason().code().equals(StepReason.CONDITION) && !verdict.isNotNeeded();
-        if (job.definition().needs().size() > 1
-                && job.definition().get(JobFields.JOIN) == Join.ALL
+        if (needsAllOfSeveral(job)
                 && (isBlocked || (verdict.state() == StepState.READY && periods.hasRecords(job.name())))) {
             roundsOf(job, chains.namerOf(chain.run(), job.job()))
                     .flatMap(rounds -> byRound(job, rounds))
                     .ifPresent(joiner -> joiner.keep(chain, job, inputs.exported(chain, job), !isBlocked));
         }
+    }
+
+    /** Only such a job keeps the record of its round up to date. */
+    private static boolean needsAllOfSeveral(JobEntry job) {
+        return job.definition().needs().size() > 1 && job.definition().get(JobFields.JOIN) == Join.ALL;
     }
 
     private Optional<RoundRule> roundsOf(JobEntry job, UnitNamer namer) {
@@ -202,6 +206,7 @@ final class JoinCoordinator {
         Optional<PeriodJoin> empty = job.definition().isSet(JobFields.JOIN_PERIOD)
                 ? byPeriod.emptyRecord(chain, job).filter(join -> byPeriod.completes(chain, job, join.range()))
                 : roundsOf(job, chains.namerOf(chain.run(), job.job()))
+                        .filter(any -> needsAllOfSeveral(job))
                         .flatMap(rounds -> byRound(job, rounds))
                         .map(joiner -> joiner.emptyRecord(chain, job));
         return empty.map(join -> join.withEnds(collector.merged(job, inputs.exported(chain, job), step.joined())));
