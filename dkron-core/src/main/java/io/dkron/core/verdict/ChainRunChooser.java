@@ -136,21 +136,26 @@ final class ChainRunChooser {
             return parents.byParent().keySet().stream()
                     .filter(parent -> !own.contains(parent))
                     .flatMap(parent -> parents.last(parent).stream())
-                    .filter(parent -> !parent.runs().isEmpty())
-                    .allMatch(parent -> index.chainRun(parent.runs().get(0).chain())
-                            .map(index::withSteps)
-                            .filter(chain -> fits(chain) && hasLeftResultsFor(join, chain))
-                            .isPresent());
+                    .allMatch(parent ->
+                            !beginsRoundAnew(join) && (parent.runs().isEmpty() || hasLeftResult(parent, join)));
         });
     }
 
-    /** A backfill begins a round anew once its join has run, unlike a period. Nor does it find a day from before the job joined. */
-    private boolean hasLeftResultsFor(Verdict join, ChainRunSteps chain) {
+    /** A backfill does that once the join has run, and so drops the results of the other parents. A period keeps them. */
+    private boolean beginsRoundAnew(Verdict join) {
+        return !join.runs().isEmpty() && !verdicts.jobOf(join).definition().isSet(JobFields.JOIN_PERIOD);
+    }
+
+    /** A backfill does not find a day from before the job joined. */
+    private boolean hasLeftResult(Verdict parent, Verdict join) {
         return !join.unit().isPlainDate()
-                && (join.runs().isEmpty() || verdicts.jobOf(join).definition().isSet(JobFields.JOIN_PERIOD))
-                && Optional.ofNullable(chain.steps().get(join.job()))
-                        .filter(step -> step.state() == StepState.NOT_REACHED)
-                        .isEmpty();
+                && index.chainRun(parent.runs().get(0).chain())
+                        .map(index::withSteps)
+                        .filter(this::fits)
+                        .filter(chain -> Optional.ofNullable(chain.steps().get(join.job()))
+                                .filter(step -> step.state() == StepState.NOT_REACHED)
+                                .isEmpty())
+                        .isPresent();
     }
 
     /** Those of its last run, or the defaults if it has had none. Empty if they are not kept. */
