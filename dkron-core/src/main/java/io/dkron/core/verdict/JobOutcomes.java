@@ -166,6 +166,13 @@ final class JobOutcomes {
         return outer.span().filter(range -> range.contains(at)).isPresent();
     }
 
+    /** The units of those records that {@link JoinUnitMapper} has moved here. A caller still knows the work by their times. */
+    Stream<WorkUnit> mappedTo(UnitRecords records) {
+        return records.records()
+                .map(OutcomeRecord::unit)
+                .filter(unit -> !mapper.map(unit).equals(unit));
+    }
+
     /** The recorded form of the unit, or else the unit itself. */
     WorkUnit recorded(WorkUnit unit) {
         return find(unit).map(UnitRecords::unit).orElse(unit);

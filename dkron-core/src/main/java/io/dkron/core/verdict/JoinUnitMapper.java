@@ -6,7 +6,9 @@ import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.outcome.OutcomeRecord;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +31,7 @@ final class JoinUnitMapper {
     private final InstantAxis axis;
     private final NavigableSet<Instant> scheduleChanges;
     private final Map<String, WorkUnit> recordedSpans = new HashMap<>(); // by the name of the instant
+    private final NavigableMap<Instant, WorkUnit> days = new TreeMap<>();
     private final Map<WorkUnit, Optional<WorkUnit>> presentSpans = new HashMap<>();
     private final Set<WorkUnit> periodsWithRuns = new HashSet<>();
 
@@ -47,6 +50,9 @@ final class JoinUnitMapper {
                 .collect(Collectors.groupingBy(record -> record.unit().at(), TreeMap::new, Collectors.toList()));
         for (OutcomeRecord record : records) {
             record.unit().span().ifPresent(span -> addRecordedSpan(record, span, instants));
+            if (record.unit().isPlainDate() && record.unit().hasDefaults()) {
+                days.put(record.unit().at(), record.unit());
+            }
             // Runs for the instants of a period are separate work, and the success of one must not hide the failure of
             // another.
             if (axis.periodic().isPresent() && !record.isUnstarted()) {
@@ -75,20 +81,44 @@ final class JoinUnitMapper {
         }
     }
 
-    /** The unit's round or period, or else the unit itself. */
+    /** The unit under which that work is listed. */
     WorkUnit map(WorkUnit unit) {
+        if (isOvernight(unit) && unit.hasDefaults()) {
+            JoinPeriod.Range round = unit.span().orElseThrow();
+            return days.subMap(round.from(), round.until()).values().stream()
+                    .findFirst()
+                    .orElse(unit);
+        }
         return Optional.ofNullable(recordedSpans.get(unit.name()))
                 .filter(any -> isSingleInstant(unit))
                 .or(() -> presentSpan(unit).filter(span -> !periodsWithRuns.contains(span)))
                 .orElse(unit);
     }
 
-    /** By today's definitions. */
+    /** Today's round for a day of this job or of one above it, if that round has two dates. */
+    Optional<WorkUnit> overnightRoundOf(WorkUnit day) {
+        return day.isPlainDate() && axis.rounds().isPresent()
+                ? byTodaysSchedules(day).filter(JoinUnitMapper::isOvernight)
+                : Optional.empty();
+    }
+
+    /** Such a round has the date of its last instant. A day that was recorded for its first one keeps its own date. */
+    private static boolean isOvernight(WorkUnit unit) {
+        return unit.isDated()
+                && unit.span()
+                        .filter(span ->
+                                Duration.between(span.from(), span.until()).toDays() == 0
+                                        && LocalDate.ofInstant(span.from(), unit.zone())
+                                                .isBefore(unit.day()))
+                        .isPresent();
+    }
+
     private Optional<WorkUnit> presentSpan(WorkUnit unit) {
-        if (!axis.joinsInstants()
-                || axis.roots().size() < 2
-                || !isSingleInstant(unit)
-                || !hasSameSchedules(unit.at(), Instant.MAX)) {
+        return isSingleInstant(unit) ? byTodaysSchedules(unit) : Optional.empty();
+    }
+
+    private Optional<WorkUnit> byTodaysSchedules(WorkUnit unit) {
+        if (!axis.joinsInstants() || axis.roots().size() < 2 || !hasSameSchedules(unit.at(), Instant.MAX)) {
             return Optional.empty();
         }
         return presentSpans.computeIfAbsent(
@@ -103,7 +133,7 @@ final class JoinUnitMapper {
         return change == null || change.isAfter(until);
     }
 
-    /** A day is none, since it has the name of its daily round or period already. */
+    /** A day is none, since it keeps its date. */
     private static boolean isSingleInstant(WorkUnit unit) {
         return unit.span().isEmpty() && !unit.isDated() && !unit.isRequested();
     }

@@ -251,6 +251,7 @@ final class OutcomeIndex {
     private static Optional<JobOutcomes.UnitRecords> beforeJoining(JobOutcomes own, WorkUnit unit) {
         return unit.isPlainDate()
                         && (own.axis.joinsInstants() || own.axis.roots().size() > 1)
+                        && own.mapper.overnightRoundOf(unit).isEmpty()
                 ? own.find(unit).filter(records -> records.unit().isPlainDate())
                 : Optional.empty();
     }

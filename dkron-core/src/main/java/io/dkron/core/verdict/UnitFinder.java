@@ -53,11 +53,13 @@ final class UnitFinder {
         ZoneId zone = zoneOf(own);
         Instant start = from.apply(zone);
         Instant end = to.apply(zone);
+        Predicate<WorkUnit> isInRange = unit ->
+                !unit.at().isBefore(from.apply(unit.zone())) && !unit.at().isAfter(to.apply(unit.zone()));
         Stream<WorkUnit> recorded = own.between(earlier(start), later(end))
+                .filter(records -> isListed(records.unit())
+                        && (isInRange.test(records.unit())
+                                || own.mappedTo(records).anyMatch(isInRange)))
                 .map(JobOutcomes.UnitRecords::unit)
-                .filter(unit -> isListed(unit)
-                        && !unit.at().isBefore(from.apply(unit.zone()))
-                        && !unit.at().isAfter(to.apply(unit.zone())))
                 .limit(limit);
         return Stream.concat(recorded, proposed(own, start, end, limit))
                 .sorted(Comparator.comparing(WorkUnit::at))
@@ -128,8 +130,9 @@ final class UnitFinder {
     }
 
     /** The units of a job above that belong to this one of the job, in order. */
-    List<WorkUnit> above(Job ancestor, Job job, WorkUnit unit) {
+    List<WorkUnit> above(Job ancestor, Job job, WorkUnit recorded) {
         JobOutcomes theirs = index.of(ancestor);
+        WorkUnit unit = index.of(job).mapper.overnightRoundOf(recorded).orElse(recorded);
         Optional<WorkUnit> same = theirs.find(unit).map(JobOutcomes.UnitRecords::unit);
         if (unit.span().isPresent() && same.flatMap(WorkUnit::span).isEmpty()) {
             return inSpan(theirs, unit, index.of(job).followsFirstJobs && !UnitNamer.hasOwnZone(ancestor));
