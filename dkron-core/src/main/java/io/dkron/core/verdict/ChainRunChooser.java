@@ -146,14 +146,17 @@ final class ChainRunChooser {
         return !join.runs().isEmpty() && !verdicts.jobOf(join).definition().isSet(JobFields.JOIN_PERIOD);
     }
 
-    /** A backfill does not find a day from before the job joined. */
+    /** A backfill finds none from before the job joined by period or round. */
     private boolean hasLeftResult(Verdict parent, Verdict join) {
         return !join.unit().isPlainDate()
                 && index.chainRun(parent.runs().get(0).chain())
                         .map(index::withSteps)
                         .filter(this::fits)
                         .filter(chain -> Optional.ofNullable(chain.steps().get(join.job()))
-                                .filter(step -> step.state() == StepState.NOT_REACHED)
+                                .filter(step -> step.state() == StepState.NOT_REACHED
+                                        || step.unit()
+                                                .filter(unit -> unit.span().isEmpty())
+                                                .isPresent())
                                 .isEmpty())
                         .isPresent();
     }
@@ -170,16 +173,17 @@ final class ChainRunChooser {
                         .map(values -> ParameterValues.withDefaults(root.definition(), values));
     }
 
-    /** A chain run that has reached no job yet. Empty if no first job above has a record of that work. */
+    /** A chain run that has reached no job yet, if possible for the instant of the job's last run. Empty if no first job above has a record of that work. */
     Optional<ChainRunSteps> created(Job job, Verdict verdict) {
+        Instant ranFor = verdict.run().map(run -> run.unit().at()).orElse(verdict.at());
         return source.graph().roots(job.name()).stream()
-                .flatMap(root -> verdicts
-                        .lastOfAncestor(root, job, verdict.unit())
-                        .filter(first ->
-                                root.name().equals(job.name()) || !first.runs().isEmpty() || first.isAdded())
-                        .flatMap(first -> paramsOf(root, first)
-                                .map(params -> first.isAdded() ? withEarlierParams(params, job, verdict) : params)
-                                .map(params -> created(root, first.unit(), params, verdict)))
+                .flatMap(root -> verdicts.lastOfAncestor(root, job, verdict.unit()).stream())
+                .filter(first -> first.job().equals(job.name()) || !first.runs().isEmpty() || first.isAdded())
+                .sorted(Comparator.comparing(
+                        first -> verdict.runs().isEmpty() || !first.at().equals(ranFor)))
+                .flatMap(first -> paramsOf(verdicts.jobOf(first), first)
+                        .map(params -> first.isAdded() ? withEarlierParams(params, job, verdict) : params)
+                        .map(params -> created(verdicts.jobOf(first), first.unit(), params, verdict))
                         .stream())
                 .findFirst();
     }
