@@ -3,7 +3,6 @@ package io.dkron.core.verdict;
 import io.dkron.core.chain.BranchRule;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepReason;
-import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
@@ -71,21 +70,6 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
 
     boolean hasUntaken() {
         return all().anyMatch(Verdict::isUntaken);
-    }
-
-    /**
-     * Whether this day is from before a join of the newest runs was inserted above the job. That join has no work for the day, which
-     * does not mean that the job had none.
-     */
-    boolean lacksDailyRun(WorkUnit unit) {
-        return unit.isPlainDate()
-                && !needsAny()
-                && job.definition().needs().stream()
-                        .filter(need -> need.on() == Need.Outcome.SUCCESS && !need.optional())
-                        .flatMap(need -> last(need.job()).stream())
-                        .anyMatch(parent -> parent.state() == VerdictState.NOT_NEEDED
-                                && parent.reason().equals(StepReason.CONDITION)
-                                && !parent.unit().isDated());
     }
 
     /** The untaken branches that keep the job from running. A handler is never cut off that way. */

@@ -28,9 +28,10 @@ public final class RepairPlanner {
     private static final String REPLACED =
             "a new job above it may be a renamed one whose work is done; to run that job too,"
                     + " repair only this instant and include added steps";
-
-    private static final String NO_DAILY_RUN =
-            "a join of the newest runs was inserted above it, and has no run for each day; set join_period on that join";
+    private static final String CUT_OFF =
+            "since an edit it depends on a join whose other parent has no such instant; " + JoinEditRule.ADVICE;
+    private static final String UNKNOWN_ABOVE =
+            "a job above it has no record of that work; repair the time of that job too, and include unknown instants";
 
     private final VerdictReader verdicts;
     private final Caller caller;
@@ -153,6 +154,10 @@ public final class RepairPlanner {
                 || (verdict.state() == VerdictState.NOT_NEEDED && !verdict.isAdded() && !verdict.isUntaken())) {
             return;
         }
+        if (verdicts.joinEdits().isCutOff(verdict)) {
+            left.add(new RepairPlan.Left(verdict, CUT_OFF));
+            return;
+        }
         ParentVerdicts parents = verdicts.parentsOf(job, verdict.unit());
         boolean isSuccess = verdict.state().isDone() && !isWanted(verdict);
         // A run above it starts it whatever its state, so a success is repeated too.
@@ -211,8 +216,8 @@ public final class RepairPlanner {
     }
 
     private String whyBlocked(Verdict verdict, ParentVerdicts parents) {
-        if (parents.lacksDailyRun(verdict.unit())) {
-            return NO_DAILY_RUN;
+        if (parents.fulfilment() == ParentVerdicts.Fulfilment.UNKNOWN && !wouldRepeatParent(verdict, parents)) {
+            return UNKNOWN_ABOVE;
         }
         return wouldRepeatParent(verdict, parents) ? REPLACED : BLOCKED;
     }
@@ -276,18 +281,18 @@ public final class RepairPlanner {
     }
 
     /** A job that has run before can run again although its parents' records have expired. */
-    private static boolean isBlocked(Job job, Verdict verdict, ParentVerdicts parents) {
+    private boolean isBlocked(Job job, Verdict verdict, ParentVerdicts parents) {
         if (!job.definition().hasParents()) {
             return false;
         }
         ParentVerdicts.Fulfilment fulfilment = parents.fulfilment();
         boolean forgotten = fulfilment == ParentVerdicts.Fulfilment.UNKNOWN
                 && !verdict.runs().isEmpty()
-                && parents.all().noneMatch(parent -> parent.state() == VerdictState.UNKNOWN && !parent.isForgotten());
+                && parents.all()
+                        .noneMatch(parent -> parent.state() == VerdictState.UNKNOWN && !mayHaveSucceeded(parent));
         // A join of the newest runs has no verdict of each parent for its instant.
         boolean joinedBefore = fulfilment == ParentVerdicts.Fulfilment.NOT_NEEDED
-                && !verdict.runs().isEmpty()
-                && !parents.lacksDailyRun(verdict.unit());
+                && !verdict.runs().isEmpty();
         return parents.hasStale()
                 || parents.added().findAny().isPresent()
                 || !(fulfilment == ParentVerdicts.Fulfilment.MET || forgotten || joinedBefore);

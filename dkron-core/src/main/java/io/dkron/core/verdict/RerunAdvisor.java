@@ -49,6 +49,9 @@ public final class RerunAdvisor {
      * @param renamed how many of the added jobs above it may be renamed ones, whose work is done
      */
     public Optional<String> insteadOfSkippingParent(Verdict work, List<JobName> newParents, int renamed) {
+        if (renamed == 0 && !newParents.isEmpty() && verdicts.joinEdits().isCutOff(work)) {
+            return Optional.of("to run both, " + JoinEditRule.ADVICE);
+        }
         ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());
         List<Verdict> added = parents.added()
                 .filter(parent -> newParents.contains(parent.job()))

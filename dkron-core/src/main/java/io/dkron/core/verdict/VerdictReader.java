@@ -51,6 +51,7 @@ public final class VerdictReader {
     private final VerdictSource source;
     private final OutcomeIndex index;
     private final UnitFinder units;
+    private final JoinEditRule joinEdits = new JoinEditRule(this);
     private final Map<JobName, Map<String, Verdict>> known = new HashMap<>();
     private final Map<JobName, MissIndex> misses = new HashMap<>();
     private final Map<JobName, Map<Backfill, BackfillPlan>> running = new HashMap<>();
@@ -71,6 +72,10 @@ public final class VerdictReader {
 
     VerdictSource source() {
         return source;
+    }
+
+    JoinEditRule joinEdits() {
+        return joinEdits;
     }
 
     OutcomeIndex index() {
@@ -260,6 +265,7 @@ public final class VerdictReader {
                     backfillsOf(job, unit),
                     index::chainRun,
                     () -> followersRanWithout(job, unit),
+                    () -> joinEdits.isCutOff(job, unit),
                     own.horizon,
                     own.horizonAbove,
                     index.restored());

@@ -28,6 +28,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
      * @param backfills for each one that has yet to start the unit, whether it starts the followers too
      * @param chains a chain run by its id, if it is kept
      * @param followersRanWithout whether a follower has done that work before it followed the job
+     * @param cutOffByJoin see {@link JoinEditRule}
      * @param horizon see {@link OutcomeEntry.Horizon}
      * @param horizonAbove the highest of the jobs above
      * @param restored the store's last restore or accepted rollback
@@ -41,6 +42,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
             List<Boolean> backfills,
             Function<String, Optional<ChainRun>> chains,
             BooleanSupplier followersRanWithout,
+            BooleanSupplier cutOffByJoin,
             long horizon,
             long horizonAbove,
             Optional<Instant> restored) {}
@@ -80,9 +82,22 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                     verdict(VerdictState.WAITING, startsFollowers.contains(true) ? "queued" : Verdict.ALONE));
         }
         boolean served = ParentVerdicts.needsAny(job) && !own.runs.isEmpty();
-        return !own.openSteps.isEmpty() || (facts.parents().isUnderWay() && !served)
+        return !own.openSteps.isEmpty() || (facts.parents().isUnderWay() && !served && !awaitsOnlyNewParents())
                 ? Optional.of(verdict(VerdictState.WAITING, StepReason.PARENTS))
                 : Optional.empty();
+    }
+
+    /** The scheduled run of a parent that the job was given after it had failed does not start it again. */
+    private boolean awaitsOnlyNewParents() {
+        return own.runs.stream()
+                .limit(1)
+                .filter(run -> !run.end().countsAsSuccess() && !run.used().isEmpty())
+                .anyMatch(run -> facts.parents()
+                        .all()
+                        .filter(parent -> parent.state().isUnderWay())
+                        .allMatch(parent -> run.used().stream()
+                                        .noneMatch(used -> used.parent().equals(parent.job()))
+                                && parent.reason().equals("schedule")));
     }
 
     /** A branch stays untaken whatever the conditions are today. Such decisions also count before an earlier run. */
@@ -240,10 +255,8 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
     /** If a failed branch kept the job from running, removing that branch or inserting a join must not complete the day. */
     private Verdict withoutNeededParent() {
         return own.decision()
-                .filter(decision -> decision.state() == StepState.NOT_REACHED
-                        && !decision.end().isNotNeeded()
-                        && decision.reason().code().equals(StepReason.CONDITION)
-                        && (wereDeadEndsBefore(decision) || facts.parents().lacksDailyRun(own.unit())))
+                .filter(decision -> JoinEditRule.isBlockedByFailure(decision)
+                        && (wereDeadEndsBefore(decision) || facts.cutOffByJoin().getAsBoolean()))
                 .map(decision -> unlessRestored(decision, VerdictState.NOT_REACHED, StepReason.CONDITION))
                 .orElseGet(() -> verdict(
                         VerdictState.NOT_NEEDED,

@@ -1,14 +1,18 @@
 package io.dkron.core.engine;
 
 import static io.dkron.core.engine.PipelineBench.daily;
+import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.VerdictState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +26,10 @@ class NewJoinTest {
 
     private final VerdictBench pipeline = new VerdictBench();
     private final RunBench runs = pipeline.days.runs;
+
+    NewJoinTest() {
+        pipeline.bench.recordsSaves = true;
+    }
 
     private void edit(String job, String fields) {
         pipeline.bench.pass(Duration.ofSeconds(2));
@@ -86,12 +94,130 @@ class NewJoinTest {
                 .extracting(left -> left.verdict().job() + ": " + left.why())
                 .singleElement()
                 .asString()
-                .startsWith("publish: a join of the newest runs was inserted above it");
+                .startsWith("publish: since an edit it depends on a join");
 
         edit("join", BOTH + BY_DAY);
 
         assertThat(pipeline.repair(2, 2)).containsExactly("join 03-02", "publish 03-02");
         assertThat(pipeline.verdict("publish", 2).state()).isEqualTo(VerdictState.SUCCESS);
+    }
+
+    private static String everySixHours(int first) {
+        return "'schedule':'0 0 " + first + "/6 * * *'";
+    }
+
+    private void failAtSix(String job) {
+        pipeline.until(2, 1);
+        runs.save("extract", everySixHours(0));
+        runs.save("left", "'parent_job':'extract'");
+        runs.save("publish", "'parent_job':'left'");
+        pipeline.days.failing.add(job + " 03-02");
+        pipeline.until(2, 11);
+    }
+
+    private List<String> leftByRepair() {
+        return pipeline.plan(2, 2, Caller.SYSTEM).left().stream()
+                .filter(left -> left.verdict().state().needsRepair())
+                .map(left -> left.verdict().job() + ": " + left.why())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"extract, false", "extract, true", "left, false", "left, true"})
+    void anHourStaysUndoneWhileItsNewParentHasNoSuchInstant(String failed, boolean isInserted) {
+        failAtSix(failed);
+        ChainRun run = pipeline.chains.newest();
+        edit("rates", daily(3));
+        edit(isInserted ? "join" : "left", BOTH);
+        if (isInserted) {
+            edit("left", "'parent_job':'join'");
+        }
+
+        assertThat(pipeline.explainer()
+                        .droppedWork(pipeline.chains.stored.records(run), Optional.empty())
+                        .isPresent())
+                .isEqualTo(failed.equals("left"));
+        assertThat(pipeline.plan(2, 2, Caller.SYSTEM).follows())
+                .allMatch(verdict -> verdict.job().value().equals("join"));
+        assertThat(pipeline.repair(2, 2)).isEqualTo(failed.equals("left") ? List.of() : List.of("extract 03-02"));
+        assertThat(leftByRepair()).hasSize(2).first().asString().startsWith("left: since an edit it depends on a join");
+    }
+
+    @Test
+    void aJoinOfTheNewestRunsOwesNoRunForAnInstantThatWasOvertaken() {
+        pipeline.until(2, 1);
+        runs.save("extract", everySixHours(0));
+        runs.save("rates", daily(3));
+        runs.save("join", BOTH);
+        pipeline.days.failing.add("extract 03-02");
+        pipeline.until(2, 20);
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("extract 03-02");
+        assertThat(leftByRepair()).isEmpty();
+    }
+
+    @Test
+    void aRoundStaysUndoneIfAScheduleEditTakesAwayTheInstantOfItsParent() {
+        failAtSix("extract");
+        edit("rates", everySixHours(1));
+        edit("left", BOTH);
+        pipeline.repair(2, 2);
+
+        edit("rates", daily(20));
+
+        assertThat(leftByRepair()).first().asString().startsWith("left: ");
+    }
+
+    @Test
+    void aRepairSelectsAFailedHourByItsOwnTimeAfterItHasBecomeARound() {
+        connectFailedHour(false);
+
+        assertThat(pipeline.reader.verdicts().reader().units(pipeline.bench.job("left"), march(2, 6), march(2, 6), 10))
+                .extracting(WorkUnit::at)
+                .containsExactly(march(2, 7));
+    }
+
+    @Test
+    void aFailedStepDoesNotWaitForTheScheduleOfItsNewParent() {
+        pipeline.until(2, 1);
+        runs.save("extract", daily(2));
+        runs.save("left", "'parent_job':'extract'");
+        pipeline.days.failing.add("left 03-02");
+        pipeline.until(2, 2);
+        edit("rates", daily(3));
+        edit("left", BOTH);
+
+        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(VerdictState.FAILED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"extract, true", "extract, false", "rates, true", "rates, false"})
+    void aDayKeepsOneVerdictInARoundThatLastsOvernight(String formerParent, boolean fails) {
+        pipeline.until(2, 12);
+        runs.save("extract", daily(23));
+        runs.save("rates", daily(1));
+        runs.save("left", "'parent_job':'" + formerParent + "'");
+        if (fails) {
+            pipeline.days.failing.add(formerParent.equals("extract") ? "left 03-02" : "left 03-03");
+        }
+        pipeline.until(3, 12);
+        edit("left", BOTH);
+        pipeline.until(4, 12);
+
+        List<String> ran = pipeline.repair(2, 4, VerdictState.UNKNOWN).stream()
+                .filter(process -> process.startsWith("left"))
+                .toList();
+
+        assertThat(ran)
+                .isEqualTo(fails ? List.of(formerParent.equals("extract") ? "left 03-02" : "left 03-03") : List.of());
+        if (fails) {
+            assertThat(pipeline.last("left", formerParent.equals("extract") ? 2 : 3)
+                            .orElseThrow()
+                            .inputs())
+                    .isEqualTo(Map.of(
+                            "extract", pipeline.lastResult("extract", 2), "rates", pipeline.lastResult("rates", 3)));
+        }
+        assertThat(pipeline.repair(2, 4)).isEmpty();
     }
 
     @Test

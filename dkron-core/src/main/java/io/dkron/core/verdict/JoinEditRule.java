@@ -1,0 +1,123 @@
+package io.dkron.core.verdict;
+
+import io.dkron.core.chain.StepReason;
+import io.dkron.core.chain.StepState;
+import io.dkron.core.execution.UsedRun;
+import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.history.Change;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
+import io.dkron.core.job.Need;
+import io.dkron.core.outcome.OutcomeRecord;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Finds undone work that an edit has put at or below a join whose other parent has no such instant. A join of the newest runs owes
+ * no run for each instant, but the work that was owed before the edit must neither count as done nor run without its parent. For
+ * one request.
+ */
+final class JoinEditRule {
+    static final String ADVICE = "set join_period on the join, and then repair that time";
+
+    private final VerdictReader verdicts;
+    private final Map<JobName, List<Change>> changes = new HashMap<>();
+
+    JoinEditRule(VerdictReader verdicts) {
+        this.verdicts = verdicts;
+    }
+
+    boolean isCutOff(Verdict work) {
+        return work.state().needsRepair() && isCutOff(verdicts.jobOf(work), work.unit());
+    }
+
+    /** It does not ask for the work's own verdict, and so can help to decide that. */
+    boolean isCutOff(Job job, WorkUnit unit) {
+        Optional<JobOutcomes.UnitRecords> records = verdicts.index().of(job).find(unit);
+        if (records.isEmpty() || verdicts.index().of(job).axis.roots().size() < 2) {
+            return false;
+        } else if (!records.get().runs.isEmpty()) {
+            List<JobName> used = records.get().runs.get(0).used().stream()
+                    .map(UsedRun::parent)
+                    .toList();
+            return !used.isEmpty() && parentsWithoutWork(job, unit).anyMatch(parent -> !used.contains(parent));
+        }
+        return records.get()
+                .decision()
+                .filter(decision -> isBlockedByFailure(decision)
+                        && parentsWithoutWork(job, unit).findAny().isPresent()
+                        && (unit.isDated()
+                                || unit.span().isPresent()
+                                || hadOneFirstJob(job, decision.stamp().at())))
+                .isPresent();
+    }
+
+    static boolean isBlockedByFailure(OutcomeRecord decision) {
+        return decision.state() == StepState.NOT_REACHED
+                && !decision.end().isNotNeeded()
+                && decision.reason().code().equals(StepReason.CONDITION);
+    }
+
+    /** The required parents that have no such instant, or that are not needed since a job above them has none. */
+    private Stream<JobName> parentsWithoutWork(Job job, WorkUnit unit) {
+        ParentVerdicts parents = verdicts.parentsOf(job, unit);
+        return required(job)
+                .filter(parent ->
+                        parents.last(parent).map(this::lacksInstantAbove).orElse(true));
+    }
+
+    private boolean lacksInstantAbove(Verdict parent) {
+        return isLeftOut(parent)
+                && Lineage.reachable(
+                                List.of(parent),
+                                each -> verdicts.above(each).stream()
+                                        .filter(JoinEditRule::isLeftOut)
+                                        .toList())
+                        .stream()
+                        .anyMatch(each -> {
+                            ParentVerdicts above = verdicts.parentsOf(verdicts.jobOf(each), each.unit());
+                            return required(above.job())
+                                    .anyMatch(name -> above.last(name).isEmpty());
+                        });
+    }
+
+    /** The join itself is also not reached while its failed parent is yet to be repaired. */
+    private static boolean isLeftOut(Verdict work) {
+        return (work.state() == VerdictState.NOT_NEEDED || work.state() == VerdictState.NOT_REACHED)
+                && work.reason().equals(StepReason.CONDITION);
+    }
+
+    private static Stream<JobName> required(Job job) {
+        return job.definition().needs().stream()
+                .filter(need -> !ParentVerdicts.needsAny(job) && need.on() == Need.Outcome.SUCCESS)
+                .map(Need::job);
+    }
+
+    /** By the revisions that are kept. A deleted job counts as a first job, since nothing tells its parents. */
+    private boolean hadOneFirstJob(Job job, Instant at) {
+        Function<JobName, List<JobName>> parentsThen = name -> verdicts.source()
+                .graph()
+                .jobs()
+                .apply(name)
+                .map(today -> asOf(today, at).definition().parents())
+                .orElse(List.of());
+        return Lineage.reachable(List.of(job.name()), parentsThen::apply).stream()
+                        .filter(name -> parentsThen.apply(name).isEmpty())
+                        .count()
+                == 1;
+    }
+
+    private Job asOf(Job job, Instant at) {
+        return changes.computeIfAbsent(job.name(), verdicts.source().archive()::changes).stream()
+                .filter(change -> change.at().isAfter(at))
+                .flatMap(change -> change.before().stream())
+                .findFirst()
+                .orElse(job);
+    }
+}
