@@ -209,6 +209,12 @@ public record OutcomeRecord(
         return run.map(Run::used).orElse(List.of());
     }
 
+    /** Whether the job followed other parents in this run, and not this one. */
+    public boolean ranWithout(JobName parent) {
+        return !used().isEmpty()
+                && used().stream().noneMatch(used -> used.parent().equals(parent));
+    }
+
     /** Who has marked the failure as done, and why. */
     public Optional<String> mark() {
         return kind == Kind.MARK ? Optional.of(reason.note()) : Optional.empty();

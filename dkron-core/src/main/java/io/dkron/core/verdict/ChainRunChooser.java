@@ -65,6 +65,8 @@ final class ChainRunChooser {
                 .map(index::withSteps)
                 .filter(chain -> chain.stepOf(job).isPresent()
                         && verdicts.of(job, chain.run()).unit().equals(verdict.unit())
+                        && !verdicts.joinEdits()
+                                .wouldChangeDate(verdict, chain.run().at())
                         && fits(chain))
                 .max(Comparator.comparing(
                                 (ChainRunSteps chain) -> chosen.test(chain.run().id()))
@@ -179,6 +181,7 @@ final class ChainRunChooser {
         return source.graph().roots(job.name()).stream()
                 .flatMap(root -> verdicts.lastOfAncestor(root, job, verdict.unit()).stream())
                 .filter(first -> first.job().equals(job.name()) || !first.runs().isEmpty() || first.isAdded())
+                .filter(first -> !verdicts.joinEdits().wouldChangeDate(verdict, first.at()))
                 .sorted(Comparator.comparing(
                         first -> verdict.runs().isEmpty() || !first.at().equals(ranFor)))
                 .flatMap(first -> paramsOf(verdicts.jobOf(first), first)

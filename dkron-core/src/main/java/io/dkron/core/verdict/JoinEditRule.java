@@ -2,7 +2,6 @@ package io.dkron.core.verdict;
 
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
-import io.dkron.core.execution.UsedRun;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.history.Change;
 import io.dkron.core.job.Job;
@@ -43,10 +42,7 @@ final class JoinEditRule {
         if (records.isEmpty() || verdicts.index().of(job).axis.roots().size() < 2) {
             return false;
         } else if (!records.get().runs.isEmpty()) {
-            List<JobName> used = records.get().runs.get(0).used().stream()
-                    .map(UsedRun::parent)
-                    .toList();
-            return !used.isEmpty() && parentsWithoutWork(job, unit).anyMatch(parent -> !used.contains(parent));
+            return parentsWithoutWork(job, unit).anyMatch(records.get().runs.get(0)::ranWithout);
         }
         return records.get()
                 .decision()
@@ -56,6 +52,16 @@ final class JoinEditRule {
                                 || unit.span().isPresent()
                                 || hadOneFirstJob(job, decision.stamp().at())))
                 .isPresent();
+    }
+
+    /** Whether this day is now part of an overnight round, so that a start in a chain run for that instant would get another date. */
+    boolean wouldChangeDate(Verdict work, Instant at) {
+        return verdicts.index()
+                        .of(verdicts.jobOf(work))
+                        .mapper
+                        .overnightRoundOf(work.unit())
+                        .isPresent()
+                && work.unitFor(at).isEmpty();
     }
 
     static boolean isBlockedByFailure(OutcomeRecord decision) {

@@ -183,7 +183,9 @@ public final class RepairPlanner {
             left.add(new RepairPlan.Left(verdict, whyBlocked(verdict, parents)));
             return;
         }
-        Optional<String> why = isFollowing ? whySkipped(job) : plan(job, verdict, parents);
+        Optional<String> why = isFollowing
+                ? whySkipped(job).or(() -> whyDateWouldChange(verdict, parents))
+                : plan(job, verdict, parents);
         if (why.isPresent()) {
             left.add(new RepairPlan.Left(verdict, why.get()));
             return;
@@ -197,6 +199,13 @@ public final class RepairPlanner {
                 conditional.add(verdict);
             }
         }
+    }
+
+    private Optional<String> whyDateWouldChange(Verdict verdict, ParentVerdicts parents) {
+        return Optional.of("it would get the date of its new parent; repair it again when that has run")
+                .filter(any -> parents.all()
+                        .filter(reached::contains)
+                        .allMatch(parent -> verdicts.joinEdits().wouldChangeDate(verdict, parent.at())));
     }
 
     /** Such a join starts only if its other parents have ended since its last start, and no later run has overtaken this one. */
@@ -281,7 +290,7 @@ public final class RepairPlanner {
     }
 
     /** A job that has run before can run again although its parents' records have expired. */
-    private boolean isBlocked(Job job, Verdict verdict, ParentVerdicts parents) {
+    private static boolean isBlocked(Job job, Verdict verdict, ParentVerdicts parents) {
         if (!job.definition().hasParents()) {
             return false;
         }
@@ -289,7 +298,9 @@ public final class RepairPlanner {
         boolean forgotten = fulfilment == ParentVerdicts.Fulfilment.UNKNOWN
                 && !verdict.runs().isEmpty()
                 && parents.all()
-                        .noneMatch(parent -> parent.state() == VerdictState.UNKNOWN && !mayHaveSucceeded(parent));
+                        .noneMatch(parent -> parent.state() == VerdictState.UNKNOWN
+                                && (!parent.isForgotten()
+                                        || verdict.runs().get(0).ranWithout(parent.job())));
         // A join of the newest runs has no verdict of each parent for its instant.
         boolean joinedBefore = fulfilment == ParentVerdicts.Fulfilment.NOT_NEEDED
                 && !verdict.runs().isEmpty();

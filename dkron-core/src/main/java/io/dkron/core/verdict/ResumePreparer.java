@@ -186,10 +186,15 @@ public record ResumePreparer(VerdictReader verdicts) {
                     outdated.contains(known.job()) || (hasAdoptedParent(known, steps) && isOverdue(known, verdict));
             boolean isDeferred = (isDue || !(known.status().countsAsSuccess() || known.state() == StepState.DEFERRED))
                     && verdict.filter(runsElsewhere).isPresent();
-            ChainStep step = isDeferred
-                    ? withNewestJoined(
-                            known.become(StepState.DEFERRED, StepReason.of(StepReason.PERIOD_JOINED)), verdict, steps)
-                    : refreshed(known, verdict, steps, isDue);
+            ChainStep step = known;
+            if (isDeferred) {
+                step = withNewestJoined(
+                        known.become(StepState.DEFERRED, StepReason.of(StepReason.PERIOD_JOINED)), verdict, steps);
+            } else if (verdict.filter(its -> verdicts.joinEdits()
+                            .wouldChangeDate(its, chain.run().at()))
+                    .isEmpty()) {
+                step = refreshed(known, verdict, steps, isDue);
+            }
             if (!step.equals(stored)) {
                 updated.add(step.job());
             }

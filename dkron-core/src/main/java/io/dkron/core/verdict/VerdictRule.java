@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  * to run it or a miss, else by its parents. If none of these tells, it is unknown. Pure.
  */
 record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts facts) {
+    private static final String NOT_DUE = "schedule";
+
     /**
      * @param used see {@link StalenessRule#above}
      * @param enablers the runs above that meet the job's conditions, also through jobs that were added since
@@ -91,13 +93,12 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
     private boolean awaitsOnlyNewParents() {
         return own.runs.stream()
                 .limit(1)
-                .filter(run -> !run.end().countsAsSuccess() && !run.used().isEmpty())
+                .filter(run -> !run.end().countsAsSuccess())
                 .anyMatch(run -> facts.parents()
                         .all()
                         .filter(parent -> parent.state().isUnderWay())
-                        .allMatch(parent -> run.used().stream()
-                                        .noneMatch(used -> used.parent().equals(parent.job()))
-                                && parent.reason().equals("schedule")));
+                        .allMatch(parent ->
+                                run.ranWithout(parent.job()) && parent.reason().equals(NOT_DUE)));
     }
 
     /** A branch stays untaken whatever the conditions are today. Such decisions also count before an earlier run. */
@@ -214,7 +215,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
         Instant at = own.unit().at();
         if (own.unit().hasDefaults()
                 && job.state().next().filter(next -> !at.isBefore(next)).isPresent()) {
-            return verdict(VerdictState.WAITING, "schedule");
+            return verdict(VerdictState.WAITING, NOT_DUE);
         } else if (facts.followersRanWithout().getAsBoolean()) {
             return verdict(VerdictState.NOT_NEEDED, StepReason.ADDED);
         }

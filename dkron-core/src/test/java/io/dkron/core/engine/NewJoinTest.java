@@ -193,31 +193,45 @@ class NewJoinTest {
     @ParameterizedTest
     @CsvSource({"extract, true", "extract, false", "rates, true", "rates, false"})
     void aDayKeepsOneVerdictInARoundThatLastsOvernight(String formerParent, boolean fails) {
+        int day = formerParent.equals("extract") ? 2 : 3;
         pipeline.until(2, 12);
         runs.save("extract", daily(23));
         runs.save("rates", daily(1));
         runs.save("left", "'parent_job':'" + formerParent + "'");
         if (fails) {
-            pipeline.days.failing.add(formerParent.equals("extract") ? "left 03-02" : "left 03-03");
+            pipeline.days.failing.add("left 03-0" + day);
         }
         pipeline.until(3, 12);
         edit("left", BOTH);
         pipeline.until(4, 12);
 
-        List<String> ran = pipeline.repair(2, 4, VerdictState.UNKNOWN).stream()
-                .filter(process -> process.startsWith("left"))
-                .toList();
-
-        assertThat(ran)
-                .isEqualTo(fails ? List.of(formerParent.equals("extract") ? "left 03-02" : "left 03-03") : List.of());
+        assertThat(pipeline.repair(2, 4, VerdictState.UNKNOWN))
+                .filteredOn(process -> process.startsWith("left"))
+                .isEqualTo(fails ? List.of("left 03-0" + day) : List.of());
         if (fails) {
-            assertThat(pipeline.last("left", formerParent.equals("extract") ? 2 : 3)
-                            .orElseThrow()
-                            .inputs())
+            assertThat(pipeline.last("left", day).orElseThrow().inputs())
                     .isEqualTo(Map.of(
                             "extract", pipeline.lastResult("extract", 2), "rates", pipeline.lastResult("rates", 3)));
         }
         assertThat(pipeline.repair(2, 4)).isEmpty();
+    }
+
+    @Test
+    void aDayKeepsItsDateIfItsNewParentHasYetToRunForTheNextOne() {
+        pipeline.until(2, 12);
+        runs.save("extract", daily(23));
+        runs.save("left", "'parent_job':'extract'");
+        runs.save("publish", "'parent_job':'left'");
+        pipeline.days.failing.add("left 03-02");
+        pipeline.until(4, 12);
+        edit("rates", daily(1));
+        edit("left", BOTH);
+        pipeline.until(5, 12);
+
+        assertThat(leftByRepair()).first().asString().contains("repair it again");
+        assertThat(pipeline.repair(2, 2)).containsExactly("rates 03-03");
+        assertThat(pipeline.repair(2, 2)).containsExactly("left 03-02", "publish 03-02");
+        assertThat(pipeline.repair(2, 5)).isEmpty();
     }
 
     @Test
