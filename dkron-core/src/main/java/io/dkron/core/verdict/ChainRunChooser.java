@@ -175,7 +175,10 @@ final class ChainRunChooser {
                         .map(values -> ParameterValues.withDefaults(root.definition(), values));
     }
 
-    /** A chain run that has reached no job yet, if possible for the instant of the job's last run. Empty if no first job above has a record of that work. */
+    /**
+     * A chain run that has reached no job yet, if possible for the instant of the job's last run. Empty if no first job above has a
+     * record of that work.
+     */
     Optional<ChainRunSteps> created(Job job, Verdict verdict) {
         Instant ranFor = verdict.run().map(run -> run.unit().at()).orElse(verdict.at());
         return source.graph().roots(job.name()).stream()

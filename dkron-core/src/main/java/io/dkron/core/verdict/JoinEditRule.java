@@ -27,6 +27,7 @@ final class JoinEditRule {
 
     private final VerdictReader verdicts;
     private final Map<JobName, List<Change>> changes = new HashMap<>();
+    private final Map<Verdict, Boolean> lacking = new HashMap<>();
 
     JoinEditRule(VerdictReader verdicts) {
         this.verdicts = verdicts;
@@ -78,19 +79,26 @@ final class JoinEditRule {
                         parents.last(parent).map(this::lacksInstantAbove).orElse(true));
     }
 
+    /** The walk stops at known answers, since a repair asks this for each step of a long pipeline. */
     private boolean lacksInstantAbove(Verdict parent) {
-        return isLeftOut(parent)
-                && Lineage.reachable(
-                                List.of(parent),
-                                each -> verdicts.above(each).stream()
-                                        .filter(JoinEditRule::isLeftOut)
-                                        .toList())
-                        .stream()
-                        .anyMatch(each -> {
-                            ParentVerdicts above = verdicts.parentsOf(verdicts.jobOf(each), each.unit());
-                            return required(above.job())
-                                    .anyMatch(name -> above.last(name).isEmpty());
-                        });
+        if (!isLeftOut(parent)) {
+            return false;
+        }
+        boolean lacks = Lineage.reachable(List.of(parent), this::unexaminedParents).stream()
+                .anyMatch(each -> lacking.containsKey(each) ? lacking.get(each) : lacksParent(each));
+        lacking.put(parent, lacks);
+        return lacks;
+    }
+
+    private List<Verdict> unexaminedParents(Verdict work) {
+        return lacking.containsKey(work)
+                ? List.of()
+                : verdicts.above(work).stream().filter(JoinEditRule::isLeftOut).toList();
+    }
+
+    private boolean lacksParent(Verdict work) {
+        ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());
+        return required(parents.job()).anyMatch(name -> parents.last(name).isEmpty());
     }
 
     /** The join itself is also not reached while its failed parent is yet to be repaired. */

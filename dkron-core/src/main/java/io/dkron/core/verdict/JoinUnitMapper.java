@@ -53,8 +53,7 @@ final class JoinUnitMapper {
             if (record.unit().isPlainDate() && record.unit().hasDefaults()) {
                 days.put(record.unit().at(), record.unit());
             }
-            // Runs for the instants of a period are separate work, and the success of one must not hide the failure of
-            // another.
+            // Runs for the instants of a period are separate work, so one success must not hide another's failure.
             if (axis.periodic().isPresent() && !record.isUnstarted()) {
                 presentSpan(record.unit()).ifPresent(periodsWithRuns::add);
             }
