@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -229,6 +230,8 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                 job.definition().hasParents() ? facts.parents().fulfilment() : ParentVerdicts.Fulfilment.UNKNOWN;
         if (isOff() && fulfilment != ParentVerdicts.Fulfilment.UNKNOWN) {
             return verdict(VerdictState.NOT_NEEDED, StepReason.INACTIVE);
+        } else if (fulfilment == ParentVerdicts.Fulfilment.MET && isDeferredWithUnneededJoin()) {
+            return verdict(VerdictState.NOT_NEEDED, StepReason.CONDITION);
         }
         return switch (fulfilment) {
             case CANCELLED -> verdict(VerdictState.CANCELLED, StepReason.PARENTS);
@@ -251,6 +254,20 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                                 ? withoutRecord(facts.enablers().get())
                                 : verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD));
         };
+    }
+
+    /** A clean-up does not follow a join for an instant that the join has left to another one. */
+    private boolean isDeferredWithUnneededJoin() {
+        Predicate<OutcomeRecord> isDeferred = decision -> decision.state() == StepState.DEFERRED;
+        return own.decision().filter(isDeferred).isPresent()
+                && facts.parents()
+                        .met()
+                        .anyMatch(parent -> parent.state() == VerdictState.NOT_NEEDED
+                                && parent.reason().equals(StepReason.CONDITION)
+                                && facts.decisions()
+                                        .apply(parent)
+                                        .filter(isDeferred)
+                                        .isPresent());
     }
 
     /** If a failed branch kept the job from running, removing that branch or inserting a join must not complete the day. */
