@@ -33,7 +33,7 @@ final class JoinUnitMapper {
     private final Map<String, WorkUnit> recordedSpans = new HashMap<>(); // by the name of the instant
     private final NavigableMap<Instant, WorkUnit> days = new TreeMap<>();
     private final Map<WorkUnit, Optional<WorkUnit>> presentSpans = new HashMap<>();
-    private final Set<WorkUnit> periodsWithRuns = new HashSet<>();
+    private final Set<WorkUnit> unmappedPeriods = new HashSet<>();
 
     /** @param scheduleChanges of the first jobs; an instant does not belong to a round or period of a later schedule */
     JoinUnitMapper(UnitNamer namer, Job job, InstantAxis axis, NavigableSet<Instant> scheduleChanges) {
@@ -53,10 +53,23 @@ final class JoinUnitMapper {
             if (record.unit().isPlainDate() && record.unit().hasDefaults()) {
                 days.put(record.unit().at(), record.unit());
             }
-            // Runs for the instants of a period are separate work, so one success must not hide another's failure.
-            if (axis.periodic().isPresent() && !record.isUnstarted()) {
-                presentSpan(record.unit()).ifPresent(periodsWithRuns::add);
-            }
+        }
+        if (axis.periodic().isPresent()) {
+            findSeparateInstants(records);
+        }
+    }
+
+    /** One success must not hide another instant's failure, nor turn stale by later runs of its parents in that period. */
+    private void findSeparateInstants(Collection<OutcomeRecord> records) {
+        Map<WorkUnit, Instant> firstRun = new HashMap<>();
+        for (OutcomeRecord run : records) {
+            presentSpan(run.unit())
+                    .filter(period -> !run.isUnstarted()
+                            && (run.end().countsAsSuccess()
+                                    || !firstRun.computeIfAbsent(
+                                                    period, any -> run.unit().at())
+                                            .equals(run.unit().at())))
+                    .ifPresent(unmappedPeriods::add);
         }
     }
 
@@ -90,7 +103,7 @@ final class JoinUnitMapper {
         }
         return Optional.ofNullable(recordedSpans.get(unit.name()))
                 .filter(any -> isSingleInstant(unit))
-                .or(() -> presentSpan(unit).filter(span -> !periodsWithRuns.contains(span)))
+                .or(() -> presentSpan(unit).filter(span -> !unmappedPeriods.contains(span)))
                 .orElse(unit);
     }
 
