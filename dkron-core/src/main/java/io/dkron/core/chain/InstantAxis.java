@@ -75,6 +75,11 @@ public record InstantAxis(PipelineGraph graph, List<Job> roots, Optional<Job> pe
                 && graph.joinsAbove(job).stream().anyMatch(join -> joinsIndependentParents(graph, join));
     }
 
+    /** Whether the job will join by round, once a first join has shown the order of its parents. */
+    public boolean awaitsOpener(Job job) {
+        return joinsNewestRuns(job) && RoundRule.of(graph, roots).isPresent();
+    }
+
     /** Whether a root has a recurring schedule. */
     public boolean isScheduled() {
         return roots.stream()

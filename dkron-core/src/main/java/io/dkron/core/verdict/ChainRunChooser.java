@@ -65,8 +65,6 @@ final class ChainRunChooser {
                 .map(index::withSteps)
                 .filter(chain -> chain.stepOf(job).isPresent()
                         && verdicts.of(job, chain.run()).unit().equals(verdict.unit())
-                        && !verdicts.joinEdits()
-                                .wouldChangeDate(verdict, chain.run().at())
                         && fits(chain))
                 .max(Comparator.comparing(
                                 (ChainRunSteps chain) -> chosen.test(chain.run().id()))
@@ -134,6 +132,9 @@ final class ChainRunChooser {
         List<Verdict> below = verdicts.withAllBelow(root, unit).toList();
         Set<JobName> own = below.stream().map(Verdict::job).collect(Collectors.toSet());
         return below.stream().allMatch(join -> {
+            if (verdicts.joinEdits().wouldChangeDate(join, unit.at())) {
+                return false;
+            }
             ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(join), join.unit());
             return parents.byParent().keySet().stream()
                     .filter(parent -> !own.contains(parent))
@@ -184,7 +185,6 @@ final class ChainRunChooser {
         return source.graph().roots(job.name()).stream()
                 .flatMap(root -> verdicts.lastOfAncestor(root, job, verdict.unit()).stream())
                 .filter(first -> first.job().equals(job.name()) || !first.runs().isEmpty() || first.isAdded())
-                .filter(first -> !verdicts.joinEdits().wouldChangeDate(verdict, first.at()))
                 .sorted(Comparator.comparing(
                         first -> verdict.runs().isEmpty() || !first.at().equals(ranFor)))
                 .flatMap(first -> paramsOf(verdicts.jobOf(first), first)
@@ -232,10 +232,12 @@ final class ChainRunChooser {
         long salt = index.restored()
                 .map(time -> time.getEpochSecond() % MAX_SALT + 1)
                 .orElse(0L);
+        long offset =
+                Math.floorMod(unit.at().getEpochSecond(), MAX_SALT); // several instants can have one day below them
         long newest = all.stream()
                 .filter(each -> each.unit().span().isEmpty()) // the units of a period must not share an id
-                .flatMap(each -> each.runs().stream())
-                .mapToLong(OutcomeRecord::version)
+                .flatMapToLong(each -> each.runs().stream()
+                        .mapToLong(run -> run.version() + (each.unit().isSameWork(unit) ? 0 : offset)))
                 .max()
                 .orElse(Nanos.of(unit.at()));
         return LongStream.iterate(newest + salt, number -> number + MAX_SALT)
@@ -243,6 +245,17 @@ final class ChainRunChooser {
                 .filter(id -> index.chainRun(id).isEmpty())
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** Whether the chain run still has the ends of the parents whose own records are gone. */
+    boolean keepsUnknownParents(ChainRunSteps chain, Job job, ParentVerdicts parents) {
+        return chain.stepOf(job).flatMap(ChainStep::run).isPresent()
+                || job.definition().parents().stream()
+                        .flatMap(parent -> parents.last(parent).stream())
+                        .filter(parent -> parent.state() == VerdictState.UNKNOWN)
+                        .allMatch(parent -> Optional.ofNullable(chain.steps().get(parent.job()))
+                                .flatMap(ChainStep::run)
+                                .isPresent());
     }
 
     /** A parent whose newest result the job would not get in this chain run, since that is no longer kept. */

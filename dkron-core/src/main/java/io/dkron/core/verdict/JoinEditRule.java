@@ -23,8 +23,6 @@ import java.util.stream.Stream;
  * one request.
  */
 final class JoinEditRule {
-    static final String ADVICE = "set join_period on the join, and then repair that time";
-
     private final VerdictReader verdicts;
     private final Map<JobName, List<Change>> changes = new HashMap<>();
     private final Map<Verdict, Boolean> lacking = new HashMap<>();
@@ -35,6 +33,12 @@ final class JoinEditRule {
 
     boolean isCutOff(Verdict work) {
         return work.state().needsRepair() && isCutOff(verdicts.jobOf(work), work.unit());
+    }
+
+    String advice(Verdict cutOff) {
+        return verdicts.index().of(verdicts.jobOf(cutOff)).axis.joinsInstants()
+                ? "its period or round does not help, so resume a failed step with from (--from), or dismiss the work"
+                : "set a join_period on the join in which each parent is due, and then repair that time";
     }
 
     /** It does not ask for the work's own verdict, and so can help to decide that. */

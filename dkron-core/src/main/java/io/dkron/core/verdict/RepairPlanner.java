@@ -28,8 +28,7 @@ public final class RepairPlanner {
     private static final String REPLACED =
             "a new job above it may be a renamed one whose work is done; to run that job too,"
                     + " repair only this instant and include added steps";
-    private static final String CUT_OFF =
-            "since an edit it depends on a join whose other parent has no such instant; " + JoinEditRule.ADVICE;
+    private static final String CUT_OFF = "since an edit it depends on a join whose other parent has no such instant; ";
     private static final String UNKNOWN_ABOVE =
             "a job above it has no record of that work; repair the time of that job too, and include unknown instants";
 
@@ -155,7 +154,7 @@ public final class RepairPlanner {
             return;
         }
         if (verdicts.joinEdits().isCutOff(verdict)) {
-            left.add(new RepairPlan.Left(verdict, CUT_OFF));
+            left.add(new RepairPlan.Left(verdict, CUT_OFF + verdicts.joinEdits().advice(verdict)));
             return;
         }
         ParentVerdicts parents = verdicts.parentsOf(job, verdict.unit());
@@ -183,9 +182,7 @@ public final class RepairPlanner {
             left.add(new RepairPlan.Left(verdict, whyBlocked(verdict, parents)));
             return;
         }
-        Optional<String> why = isFollowing
-                ? whySkipped(job).or(() -> whyDateWouldChange(verdict, parents))
-                : plan(job, verdict, parents);
+        Optional<String> why = isFollowing ? whySkipped(job) : plan(job, verdict, parents);
         if (why.isPresent()) {
             left.add(new RepairPlan.Left(verdict, why.get()));
             return;
@@ -199,13 +196,6 @@ public final class RepairPlanner {
                 conditional.add(verdict);
             }
         }
-    }
-
-    private Optional<String> whyDateWouldChange(Verdict verdict, ParentVerdicts parents) {
-        return Optional.of("it would get the date of its new parent; repair it again when that has run")
-                .filter(any -> parents.all()
-                        .filter(reached::contains)
-                        .allMatch(parent -> verdicts.joinEdits().wouldChangeDate(verdict, parent.at())));
     }
 
     /** Such a join starts only if its other parents have ended since its last start, and no later run has overtaken this one. */
@@ -342,6 +332,10 @@ public final class RepairPlanner {
                     job.definition().hasParents()
                             ? "the results of the jobs above it are not kept; run the first job for that instant"
                             : "its parameters are not kept; run the job with them for that instant");
+        }
+        if (parents.fulfilment() == ParentVerdicts.Fulfilment.UNKNOWN
+                && !chains.keepsUnknownParents(chain.get(), job, parents)) {
+            return Optional.of(UNKNOWN_ABOVE);
         }
         Optional<Verdict> lacking = chains.parentWithoutResult(chain.get(), job, parents);
         if (lacking.isPresent()) {

@@ -186,23 +186,15 @@ public record ResumePreparer(VerdictReader verdicts) {
                     outdated.contains(known.job()) || (hasAdoptedParent(known, steps) && isOverdue(known, verdict));
             boolean isDeferred = (isDue || !(known.status().countsAsSuccess() || known.state() == StepState.DEFERRED))
                     && verdict.filter(runsElsewhere).isPresent();
-            ChainStep step = known;
-            if (isDeferred) {
-                step = withNewestJoined(
-                        known.become(StepState.DEFERRED, StepReason.of(StepReason.PERIOD_JOINED)), verdict, steps);
-            } else if (verdict.filter(its -> verdicts.joinEdits()
-                            .wouldChangeDate(its, chain.run().at()))
-                    .isEmpty()) {
-                step = refreshed(known, verdict, steps, isDue);
-            }
+            ChainStep step = isDeferred
+                    ? withNewestJoined(
+                            known.become(StepState.DEFERRED, StepReason.of(StepReason.PERIOD_JOINED)), verdict, steps)
+                    : refreshed(known, verdict, steps, isDue);
             if (!step.equals(stored)) {
                 updated.add(step.job());
             }
             verdict.ifPresent(its -> seen.put(stored.job(), versionOf(its)));
-            // The records of an older version have no units, and an instant may have become part of a round.
-            prepared.add(step.unit()
-                    .filter(unit -> verdict.filter(its -> isMapped(unit, its)).isEmpty())
-                    .or(() -> verdict.flatMap(its -> its.unitFor(chain.run().at())))
+            prepared.add(verdict.flatMap(its -> newUnit(step, its, chain.run().at()))
                     .map(step::withUnit)
                     .orElse(step));
             if (isDue && !isDeferred) {
@@ -226,8 +218,13 @@ public record ResumePreparer(VerdictReader verdicts) {
                 : fresh;
     }
 
-    private boolean isMapped(WorkUnit unit, Verdict verdict) {
-        return !verdicts.index().of(verdicts.jobOf(verdict)).mapper.map(unit).equals(unit);
+    /** The steps of an older version have no unit, and that of another may have been mapped since an edit. */
+    private Optional<WorkUnit> newUnit(ChainStep step, Verdict verdict, Instant at) {
+        JoinUnitMapper mapper = verdicts.index().of(verdicts.jobOf(verdict)).mapper;
+        if (step.unit().filter(unit -> mapper.map(unit).equals(unit)).isPresent()) {
+            return Optional.empty();
+        }
+        return verdicts.joinEdits().wouldChangeDate(verdict, at) ? Optional.of(verdict.unit()) : verdict.unitFor(at);
     }
 
     /** A chain run of an older version has no unit, and gets that of its first job. */

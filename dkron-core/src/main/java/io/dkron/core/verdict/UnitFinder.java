@@ -133,6 +133,9 @@ final class UnitFinder {
     List<WorkUnit> above(Job ancestor, Job job, WorkUnit recorded) {
         JobOutcomes theirs = index.of(ancestor);
         WorkUnit unit = index.of(job).mapper.overnightRoundOf(recorded).orElse(recorded);
+        if (unit.isPlainDate() && index.of(job).axis.awaitsOpener(job) && !theirs.axis.isDue(unit.at())) {
+            return List.of(); // its round may have the other parent's instant of the next or the previous date
+        }
         Optional<WorkUnit> same = theirs.find(unit).map(JobOutcomes.UnitRecords::unit);
         if (unit.span().isPresent() && same.flatMap(WorkUnit::span).isEmpty()) {
             return inSpan(theirs, unit, index.of(job).followsFirstJobs && !UnitNamer.hasOwnZone(ancestor));

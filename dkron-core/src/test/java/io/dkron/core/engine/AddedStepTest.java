@@ -309,7 +309,7 @@ class AddedStepTest extends EditFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, ''", "3, ''", "15, ''", "2, day", "3, day"})
+    @CsvSource({"2, ''", "3, ''", "2, day", "3, day", "15, day"})
     void aFailedStepWaitsForItsNewIndependentParent(int hour, String period) {
         failLeftBeforeRatesEnds();
         passUntil(2, 20);
@@ -322,7 +322,7 @@ class AddedStepTest extends EditFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, ''", "3, ''", "15, ''", "2, day", "3, day"})
+    @CsvSource({"2, ''", "3, ''", "2, day", "3, day", "15, day"})
     void anUnreachedStepStaysUndoneWhileItsNewIndependentParentIsUnknown(int hour, String period) {
         beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
         chains.fail("rates", 1);

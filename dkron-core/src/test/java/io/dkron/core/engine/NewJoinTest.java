@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -228,10 +229,98 @@ class NewJoinTest {
         edit("left", BOTH);
         pipeline.until(5, 12);
 
-        assertThat(leftByRepair()).first().asString().contains("repair it again");
-        assertThat(pipeline.repair(2, 2)).containsExactly("rates 03-03");
-        assertThat(pipeline.repair(2, 2)).containsExactly("left 03-02", "publish 03-02");
+        assertThat(pipeline.repair(2, 2)).containsExactly("rates 03-03", "left 03-02", "publish 03-02");
         assertThat(pipeline.repair(2, 5)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"extract rates", "rates extract"})
+    void aDayKeepsItsDateWhicheverParentEndsLast(String order) {
+        pipeline.until(2, 12);
+        runs.save("extract", daily(23));
+        runs.save("rates", daily(1));
+        runs.save("left", "'parent_job':'extract'");
+        pipeline.days.failing.addAll(List.of("extract 03-02", "rates 03-03"));
+        pipeline.until(4, 12);
+        edit("left", BOTH);
+        pipeline.until(5, 12);
+        pipeline.startRepair(2, 3);
+
+        Stream.of(order.split(" ")).forEach(pipeline.chains::succeed);
+
+        assertThat(pipeline.during(() -> {})).containsExactly("left 03-02");
+        assertThat(pipeline.repair(2, 5)).isEmpty();
+    }
+
+    @Test
+    void aDayIsNotPairedBeforeTheOrderOfItsParentsIsKnown() {
+        pipeline.until(2, 0);
+        runs.save("extract", daily(23));
+        runs.save("rates", daily(1));
+        runs.save("left", "'parent_job':'extract'");
+        pipeline.days.failing.add("left 03-02");
+        pipeline.until(3, 12);
+        edit("left", BOTH);
+
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+        pipeline.until(4, 12);
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("left 03-02");
+        assertThat(pipeline.last("left", 2).orElseThrow().inputs())
+                .containsEntry("rates", pipeline.lastResult("rates", 3));
+    }
+
+    @Test
+    void aRepairStartsNoJoinInAChainRunThatLacksAnUnknownParent() {
+        pipeline.until(3, 1);
+        runs.save("extract", everySixHours(0));
+        runs.save("left", "'parent_job':'extract'");
+        pipeline.days.failing.add("left 03-02");
+        pipeline.rerun("extract", 2, false);
+        edit("rates", daily(5));
+        edit("left", BOTH + BY_DAY);
+        pipeline.rerun("rates", 2, false);
+
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(VerdictState.FAILED);
+    }
+
+    @Test
+    void aRepairRunsEachUnknownInstantOfANewParentAndTheJoinOnce() {
+        pipeline.until(2, 1);
+        runs.save("extract", daily(2));
+        runs.save("left", "'parent_job':'extract'");
+        pipeline.days.failing.add("left 03-02");
+        pipeline.until(3, 1);
+        edit("rates", everySixHours(0));
+        edit("left", BOTH + BY_DAY);
+        pipeline.repair(2, 2);
+
+        assertThat(pipeline.repair(2, 2, VerdictState.UNKNOWN))
+                .containsExactly("rates 03-02", "rates 03-02", "rates 03-02", "left 03-02");
+    }
+
+    @Test
+    void theAdvisedPeriodCompletesAFailedInstant() {
+        failAtSix("left");
+        edit("rates", "'schedule':'0 45 * * * *'");
+        edit("left", BOTH + ",'join_period':'hour'");
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("rates 03-02", "left 03-02", "publish 03-02");
+        assertThat(leftByRepair()).isEmpty();
+    }
+
+    @Test
+    void aCleanUpIsNotNeededForTheInstantsThatAJoinOfTheNewestRunsLeavesOut() {
+        pipeline.until(2, 1);
+        runs.save("extract", daily(2));
+        runs.save("rates", TWICE_A_DAY);
+        runs.save("join", BOTH);
+        runs.save("publish", "'needs':[{'job':'join','on':'always'}]");
+        pipeline.until(2, 20);
+
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+        assertThat(leftByRepair()).isEmpty();
     }
 
     @Test

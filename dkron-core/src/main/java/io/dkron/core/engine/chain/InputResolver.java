@@ -9,12 +9,15 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.execution.ChainContext;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobParameter;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.ParameterValues;
 import io.dkron.core.json.Json;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +34,7 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
     RunInput inputOf(OpenChainRun chain, JobEntry entry) {
         ChainRun run = chain.run();
         RunInput input = RunInput.NONE
-                .withAt(run.at())
+                .withAt(instantOf(chain, entry))
                 .withChain(run.id())
                 .withContext(ChainContext.NONE
                         .withPrevious(run.origin().previous())
@@ -42,6 +45,18 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
                                 ? run.origin().params()
                                 : inherited(chain, entry.name(), List.of(entry.name())));
         return run.backfill().map(input::withBackfill).orElseGet(() -> input.withRerun(run.isRerun()));
+    }
+
+    /** A day from before the job joined an overnight round keeps its date, whichever parent's chain run starts it. */
+    private Instant instantOf(OpenChainRun chain, JobEntry entry) {
+        Instant at = chain.run().at();
+        return chain.step(entry.name())
+                .flatMap(ChainStep::unit)
+                .filter(unit -> unit.isPlainDate()
+                        && !unit.day().equals(LocalDate.ofInstant(at, unit.zone()))
+                        && jobs.graph().roots(entry.name()).size() > 1)
+                .map(WorkUnit::at)
+                .orElse(at);
     }
 
     /** The ends that the job's parents have in the chain run, as another chain run needs them. */
