@@ -49,7 +49,7 @@ public final class RepairPlanner {
 
     private final Set<Verdict> reached = new HashSet<>();
 
-    /** The successes that the repair outdates and cannot repeat. Nothing may start on their results. */
+    /** The successes that the repair outdates and cannot repeat. */
     private final Set<Verdict> turningStale = new HashSet<>();
 
     private final Map<String, RepairPlan.Resume> resumes = new LinkedHashMap<>();
@@ -167,10 +167,9 @@ public final class RepairPlanner {
                 && !wouldRepeatParent(verdict, parents)) {
             require(parents);
         }
-        boolean lacksParent = isFollowing
-                ? parents.staysBrokenWithout(reached, this::mayHaveSucceeded)
-                : !ParentVerdicts.needsAny(job) && parents.all().anyMatch(turningStale::contains);
-        if (lacksParent && verdict.state() == VerdictState.SUCCESS) {
+        boolean lacksParent = (isFollowing && parents.staysBrokenWithout(reached, this::mayHaveSucceeded))
+                || needsStaleParent(parents, isFollowing);
+        if (lacksParent && (verdict.state() == VerdictState.SUCCESS || verdict.state() == VerdictState.STALE)) {
             turningStale.add(verdict);
         }
         if (isSuccess
@@ -196,6 +195,14 @@ public final class RepairPlanner {
                 conditional.add(verdict);
             }
         }
+    }
+
+    /** A job that follows another parent still starts with a result that is not stale yet. */
+    private boolean needsStaleParent(ParentVerdicts parents, boolean isFollowing) {
+        return !ParentVerdicts.needsAny(parents.job())
+                && parents.all()
+                        .filter(turningStale::contains)
+                        .anyMatch(parent -> !isFollowing || parent.state() == VerdictState.STALE);
     }
 
     /** Such a join starts only if its other parents have ended since its last start, and no later run has overtaken this one. */
