@@ -322,12 +322,15 @@ public record ResumePreparer(VerdictReader verdicts) {
                 .toList());
     }
 
-    /** The step with the newest successes of those parents that have not ended in the chain run. */
+    /**
+     * The step with the newest successes of those parents that have not ended in the chain run, or whose end it has stored itself.
+     * A stored end takes precedence over the parent's step.
+     */
     private ChainStep withNewestJoined(ChainStep step, Optional<Verdict> verdict, Map<JobName, ChainStep> steps) {
         Map<JobName, ParentEnd> joined = new TreeMap<>(step.joined());
         for (Need need : step.needs()) {
             ChainStep own = steps.get(need.job());
-            if (own == null || own.state() == StepState.DEFERRED) {
+            if (own == null || own.state() == StepState.DEFERRED || joined.containsKey(need.job())) {
                 Optional<ParentEnd> before = Optional.ofNullable(joined.get(need.job()));
                 parentVerdict(step, verdict, need.job(), before.flatMap(ParentEnd::at))
                         .ifPresent(parent -> success(parent)

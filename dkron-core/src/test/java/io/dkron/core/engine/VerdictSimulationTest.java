@@ -67,7 +67,9 @@ class VerdictSimulationTest {
 
     static IntStream seeds() {
         int first = Integer.getInteger("dkron.tests.seed", 1);
-        return IntStream.range(first, first + Integer.getInteger("dkron.verdict.seeds", 6));
+        return IntStream.concat(
+                IntStream.range(first, first + Integer.getInteger("dkron.verdict.seeds", 6)),
+                IntStream.of(91_000, 91_002)); // a backfill outdates a parent's end that a join has stored
     }
 
     @ParameterizedTest
