@@ -129,6 +129,16 @@ public record WorkUnit(String name, Instant at, ZoneId zone, Optional<JoinPeriod
         return isDated() && span.isEmpty();
     }
 
+    /** Whether it is a round of less than a day that has two dates. It is named by the later one. */
+    public boolean isOvernightRound() {
+        return isDated()
+                && span.filter(range ->
+                                Duration.between(range.from(), range.until()).toDays() == 0
+                                        && LocalDate.ofInstant(range.from(), zone)
+                                                .isBefore(day()))
+                        .isPresent();
+    }
+
     /** Also if an edit has changed whether that instant is the only one of its day. */
     public boolean isSameWork(WorkUnit other) {
         return name.equals(other.name)

@@ -6,9 +6,7 @@ import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.outcome.OutcomeRecord;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,7 +21,8 @@ import java.util.stream.Collectors;
 
 /**
  * Maps the work that was recorded for one parent's instant to its round or period, which would otherwise have several verdicts.
- * A job has such records from before it got a second first job, and from its time as a join of the newest runs. For one request.
+ * A job has such records from before it got a second first job, and from its time as a join of the newest runs.
+ * An overnight round is mapped to a day that was recorded within it, so that the day keeps its date. For one request.
  */
 final class JoinUnitMapper {
     private final UnitNamer namer;
@@ -95,7 +94,7 @@ final class JoinUnitMapper {
 
     /** The unit under which that work is listed. */
     WorkUnit map(WorkUnit unit) {
-        if (isOvernight(unit) && unit.hasDefaults()) {
+        if (unit.isOvernightRound() && unit.hasDefaults()) {
             JoinPeriod.Range round = unit.span().orElseThrow();
             return days.subMap(round.from(), round.until()).values().stream()
                     .findFirst()
@@ -110,19 +109,8 @@ final class JoinUnitMapper {
     /** Today's round for a day of this job or of one above it, if that round has two dates. */
     Optional<WorkUnit> overnightRoundOf(WorkUnit day) {
         return day.isPlainDate() && axis.rounds().isPresent()
-                ? byTodaysSchedules(day).filter(JoinUnitMapper::isOvernight)
+                ? byTodaysSchedules(day).filter(WorkUnit::isOvernightRound)
                 : Optional.empty();
-    }
-
-    /** Such a round has the date of its last instant. A day that was recorded for its first one keeps its own date. */
-    private static boolean isOvernight(WorkUnit unit) {
-        return unit.isDated()
-                && unit.span()
-                        .filter(span ->
-                                Duration.between(span.from(), span.until()).toDays() == 0
-                                        && LocalDate.ofInstant(span.from(), unit.zone())
-                                                .isBefore(unit.day()))
-                        .isPresent();
     }
 
     private Optional<WorkUnit> presentSpan(WorkUnit unit) {

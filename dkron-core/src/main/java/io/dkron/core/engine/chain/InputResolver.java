@@ -47,12 +47,12 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
         return run.backfill().map(input::withBackfill).orElseGet(() -> input.withRerun(run.isRerun()));
     }
 
-    /** A day from before the job joined an overnight round keeps its date, whichever parent's chain run starts it. */
+    /** An overnight round, and a day from before the job joined one, keep their date whichever parent's chain run starts them. */
     private Instant instantOf(OpenChainRun chain, JobEntry entry) {
         Instant at = chain.run().at();
         return chain.step(entry.name())
                 .flatMap(ChainStep::unit)
-                .filter(unit -> unit.isPlainDate()
+                .filter(unit -> (unit.isPlainDate() || unit.isOvernightRound())
                         && !unit.day().equals(LocalDate.ofInstant(at, unit.zone()))
                         && jobs.graph().roots(entry.name()).size() > 1)
                 .map(WorkUnit::at)

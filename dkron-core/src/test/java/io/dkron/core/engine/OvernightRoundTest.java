@@ -1,0 +1,68 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.engine.PipelineBench.daily;
+import static io.dkron.core.engine.PipelineBench.march;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.execution.RunInput;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A join of parents at 23:00 and 01:00 must run once for each date, whichever parent ends last. */
+class OvernightRoundTest {
+    private final VerdictBench pipeline = new VerdictBench();
+
+    @BeforeEach
+    void joinTheFirstRound() {
+        RunBench runs = pipeline.days.runs;
+        pipeline.until(2, 12);
+        runs.save("extract", daily(23));
+        runs.save("rates", daily(1));
+        runs.save("join", "'needs':[{'job':'extract'},{'job':'rates'}]");
+        runs.save("publish", "'parent_job':'join'");
+        pipeline.until(3, 12);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"extract rates", "rates extract"})
+    void aRepairRunsTheJoinForTheDateOfItsRound(String order) {
+        pipeline.days.failing.addAll(List.of("extract 03-03", "rates 03-04"));
+        pipeline.until(5, 12);
+        pipeline.startRepair(3, 4);
+
+        Stream.of(order.split(" ")).forEach(pipeline.chains::succeed);
+
+        assertThat(pipeline.during(() -> {})).containsExactly("join 03-04", "publish 03-04");
+        assertThat(pipeline.repair(2, 5)).isEmpty();
+    }
+
+    @Test
+    void aRerunOfTheEarlierParentRunsTheJoinForTheDateOfItsRound() {
+        pipeline.days.failing.add("extract 03-03");
+        pipeline.until(5, 12);
+
+        assertThat(pipeline.during(() -> pipeline.request("extract", RunInput.NONE.withAt(march(3, 23)))))
+                .containsExactly("extract 03-03", "join 03-04", "publish 03-04");
+        assertThat(pipeline.last("join", 4).orElseThrow().inputs())
+                .isEqualTo(
+                        Map.of("extract", pipeline.lastResult("extract", 3), "rates", pipeline.lastResult("rates", 4)));
+        assertThat(pipeline.repair(2, 5)).isEmpty();
+    }
+
+    @Test
+    void aSlowEarlierParentDoesNotGiveTheJoinThePreviousDate() {
+        pipeline.until(3, 22);
+        pipeline.bench.pass(Duration.between(pipeline.bench.now, march(3, 23)));
+        pipeline.bench.pass(Duration.ofHours(2));
+
+        Stream.of("rates", "extract").forEach(pipeline.chains::succeed);
+
+        assertThat(pipeline.during(() -> {})).containsExactly("join 03-04", "publish 03-04");
+    }
+}
