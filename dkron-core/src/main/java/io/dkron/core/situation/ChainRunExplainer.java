@@ -160,7 +160,13 @@ public final class ChainRunExplainer {
                 .map(advice -> "The resume would start " + step.job()
                         + " before a job that was inserted above it. To skip that job, resume with from (--from "
                         + step.job() + "); "
-                        + advice);
+                        + advice)
+                .or(() -> advisor.insteadOfUsingEarlierInstant(work)
+                        .map(advice -> "The resume would start " + step.job()
+                                + " with the result of an earlier instant, but it now joins by period or round, and a parent's last instant"
+                                + " has not succeeded. To use the earlier result, resume with from (--from "
+                                + step.job() + "); "
+                                + advice));
     }
 
     /** A resume finds nothing to start if the failed step was renamed or removed. */

@@ -63,6 +63,25 @@ public final class RerunAdvisor {
                 : Optional.empty();
     }
 
+    /**
+     * What to do instead of restarting a run from before the job joined by period, while the last instant of a parent is undone.
+     * The whole period would be judged by a run with the input of an earlier instant.
+     */
+    public Optional<String> insteadOfUsingEarlierInstant(Verdict work) {
+        return work.run()
+                .filter(run ->
+                        work.unit().span().isPresent() && run.unit().span().isEmpty())
+                .filter(run -> {
+                    ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());
+                    return parents.byParent().keySet().stream()
+                            .filter(parent -> !run.ranWithout(parent))
+                            .flatMap(parent -> parents.last(parent).stream())
+                            .anyMatch(last -> !last.state().isDone()
+                                    && last.at().isAfter(run.unit().at()));
+                })
+                .map(run -> howToRepair(work, false));
+    }
+
     /** How to do this work; empty unless it is undone although no parent stands in its way. */
     public Optional<String> howToRepairOverdue(Verdict work) {
         ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());

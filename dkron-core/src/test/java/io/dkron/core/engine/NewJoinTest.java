@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.situation.ChainRunExplainer;
 import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.VerdictState;
 import java.time.Duration;
@@ -353,5 +354,68 @@ class NewJoinTest {
         assertThat(pipeline.during(() -> pipeline.resume(first, "extract")))
                 .containsExactly("extract 03-02", "join 03-02", "publish 03-02");
         assertThat(pipeline.repair(2, 2)).isEmpty();
+    }
+
+    private Optional<String> resumeRefusal(ChainRun run) {
+        ChainRunExplainer explainer = pipeline.explainer();
+        return explainer.droppedWork(explainer.forResume(pipeline.chains.stored.records(run)), Optional.empty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"16, false, true", "20, true, true", "20, false, false"})
+    void aResumeOfAnEarlierInstantNeedsTheLastInstantOfItsNewPeriod(int hour, boolean lastFails, boolean isRefused) {
+        runs.save("rates", daily(3));
+        failAtSix("left");
+        ChainRun run = pipeline.chains.newest();
+        edit("left", BOTH + BY_DAY);
+        pipeline.until(2, 16);
+        if (lastFails) {
+            pipeline.days.failing.add("extract 03-02");
+        }
+        pipeline.until(2, hour);
+
+        assertThat(resumeRefusal(run).isPresent()).isEqualTo(isRefused);
+        if (!isRefused) {
+            pipeline.during(() -> pipeline.resume(run));
+            assertThat(pipeline.last("left", 2).orElseThrow().inputs())
+                    .containsEntry("extract", pipeline.lastResult("extract", 2));
+        }
+    }
+
+    @Test
+    void aResumeDoesNotCompleteAPeriodWhoseLastInstantIsUnknown() {
+        pipeline.until(3, 1);
+        runs.save("extract", everySixHours(0));
+        runs.save("left", "'parent_job':'extract'");
+        pipeline.days.failing.add("left 03-02");
+        pipeline.rerun("extract", 2, false);
+        ChainRun run = pipeline.chains.newest();
+        edit("rates", daily(5));
+        edit("left", BOTH + BY_DAY);
+        pipeline.rerun("rates", 2, false);
+
+        assertThat(resumeRefusal(run).orElseThrow())
+                .startsWith("The resume would start left with the result of an earlier instant");
+        assertThat(pipeline.repair(2, 2, VerdictState.UNKNOWN))
+                .filteredOn("left 03-02"::equals)
+                .hasSize(1);
+        assertThat(pipeline.last("left", 2).orElseThrow().inputs())
+                .containsEntry("extract", pipeline.lastResult("extract", 2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEarlierSuccessDoesNotHideAFailureAtTheEndOfItsNewPeriod(boolean hasSecondParent) {
+        pipeline.until(2, 1);
+        runs.save("extract", everySixHours(0));
+        runs.save("rates", daily(3));
+        runs.save("left", "'parent_job':'extract'");
+        pipeline.until(2, 8);
+        edit("left", (hasSecondParent ? BOTH : "'parent_job':'extract'") + BY_DAY);
+        pipeline.until(2, 16);
+        pipeline.days.failing.add("extract 03-02");
+        pipeline.until(2, 20);
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("extract 03-02", "left 03-02");
     }
 }
