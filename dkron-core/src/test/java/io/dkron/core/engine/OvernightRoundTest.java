@@ -63,6 +63,9 @@ class OvernightRoundTest {
 
         Stream.of("rates", "extract").forEach(pipeline.chains::succeed);
 
+        assertThat(pipeline.bench.orders.get(0).variables().run())
+                .containsEntry("DKRON_SCHEDULED_AT", "2026-03-04T01:00:00Z")
+                .containsEntry("DKRON_PREVIOUS_SCHEDULED_AT", "2026-03-03T01:00:00Z");
         assertThat(pipeline.during(() -> {})).containsExactly("join 03-04", "publish 03-04");
     }
 }

@@ -3,6 +3,7 @@ package io.dkron.core.engine.chain;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ParentEnd;
+import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.engine.run.ChainTimeoutEnforcer;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -21,6 +22,7 @@ import java.time.LocalDate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,11 +35,12 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
     /** Without the results of its parents. */
     RunInput inputOf(OpenChainRun chain, JobEntry entry) {
         ChainRun run = chain.run();
+        Instant at = instantOf(chain, entry);
         RunInput input = RunInput.NONE
-                .withAt(instantOf(chain, entry))
+                .withAt(at)
                 .withChain(run.id())
                 .withContext(ChainContext.NONE
-                        .withPrevious(run.origin().previous())
+                        .withPrevious(at.equals(run.at()) ? run.origin().previous() : instantBefore(entry, at))
                         .withDeadline(run.timedFrom()
                                 .flatMap(began -> ChainTimeoutEnforcer.deadline(entry.definition(), began))))
                 .withParams(
@@ -57,6 +60,15 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
                         && jobs.graph().roots(entry.name()).size() > 1)
                 .map(WorkUnit::at)
                 .orElse(at);
+    }
+
+    /** By the schedule of the first job that is due at this instant, so that consecutive runs cover adjacent times. */
+    private Optional<Instant> instantBefore(JobEntry entry, Instant at) {
+        PipelineGraph graph = jobs.graph();
+        return graph.roots(entry.name()).stream()
+                .filter(root -> graph.next(root, at.minusNanos(1)).equals(Optional.of(at)))
+                .findFirst()
+                .flatMap(root -> graph.previous(root.name(), at));
     }
 
     /** The ends that the job's parents have in the chain run, as another chain run needs them. */
