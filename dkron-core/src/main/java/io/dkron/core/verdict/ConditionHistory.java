@@ -25,7 +25,6 @@ import java.util.stream.Stream;
 final class ConditionHistory {
     private final VerdictReader verdicts;
     private final StepHistory steps;
-    private final Map<JobName, List<Change>> changes = new HashMap<>();
     private final Map<Verdict, List<TestedValue>> retired = new HashMap<>();
     private final Map<Verdict, Optional<Instant>> starts = new HashMap<>();
     private final Map<Verdict, Set<String>> addedKeys = new HashMap<>();
@@ -191,7 +190,7 @@ final class ConditionHistory {
 
     /** The change that replaced the definition of that time, or that created the job later. */
     private Stream<Change> firstEdit(Verdict step, Instant since) {
-        return changesAfter(step, since)
+        return verdicts.changesAfter(step.job(), since)
                 .filter(change -> change.before().isPresent() || change.action().equals(Change.CREATED))
                 .limit(1);
     }
@@ -241,13 +240,7 @@ final class ConditionHistory {
     }
 
     private Stream<Change> changesSinceStart(Verdict step) {
-        return start(step).stream().flatMap(since -> changesAfter(step, since));
-    }
-
-    /** Oldest first. */
-    private Stream<Change> changesAfter(Verdict step, Instant since) {
-        return changes.computeIfAbsent(step.job(), verdicts.source().archive()::changes).stream()
-                .filter(change -> change.at().isAfter(since));
+        return start(step).stream().flatMap(since -> verdicts.changesAfter(step.job(), since));
     }
 
     /** When the pipeline began the work that this step belongs to. */

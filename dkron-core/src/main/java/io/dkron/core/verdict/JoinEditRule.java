@@ -3,7 +3,6 @@ package io.dkron.core.verdict;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.execution.WorkUnit;
-import io.dkron.core.history.Change;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
@@ -24,8 +23,9 @@ import java.util.stream.Stream;
  */
 final class JoinEditRule {
     private final VerdictReader verdicts;
-    private final Map<JobName, List<Change>> changes = new HashMap<>();
-    private final Map<Verdict, Boolean> lacking = new HashMap<>();
+
+    /** Whether a parent of that work, or of work above it, has no such instant. */
+    private final Map<Verdict, Boolean> knownGaps = new HashMap<>();
 
     JoinEditRule(VerdictReader verdicts) {
         this.verdicts = verdicts;
@@ -88,14 +88,14 @@ final class JoinEditRule {
         if (!isLeftOut(parent)) {
             return false;
         }
-        boolean lacks = Lineage.reachable(List.of(parent), this::unexaminedParents).stream()
-                .anyMatch(each -> lacking.containsKey(each) ? lacking.get(each) : lacksParent(each));
-        lacking.put(parent, lacks);
-        return lacks;
+        boolean hasGap = Lineage.reachable(List.of(parent), this::unexaminedParents).stream()
+                .anyMatch(each -> knownGaps.containsKey(each) ? knownGaps.get(each) : lacksParent(each));
+        knownGaps.put(parent, hasGap);
+        return hasGap;
     }
 
     private List<Verdict> unexaminedParents(Verdict work) {
-        return lacking.containsKey(work)
+        return knownGaps.containsKey(work)
                 ? List.of()
                 : verdicts.above(work).stream().filter(JoinEditRule::isLeftOut).toList();
     }
@@ -132,8 +132,7 @@ final class JoinEditRule {
     }
 
     private Job asOf(Job job, Instant at) {
-        return changes.computeIfAbsent(job.name(), verdicts.source().archive()::changes).stream()
-                .filter(change -> change.at().isAfter(at))
+        return verdicts.changesAfter(job.name(), at)
                 .flatMap(change -> change.before().stream())
                 .findFirst()
                 .orElse(job);

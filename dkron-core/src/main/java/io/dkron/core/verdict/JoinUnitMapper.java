@@ -44,6 +44,10 @@ final class JoinUnitMapper {
 
     /** Call it with all the job's records before they are mapped. */
     void read(Collection<OutcomeRecord> records) {
+        if (!axis.joinsInstants()
+                && records.stream().allMatch(record -> record.unit().span().isEmpty())) {
+            return; // most jobs have never joined by round or period
+        }
         NavigableMap<Instant, List<OutcomeRecord>> instants = records.stream()
                 .filter(record -> isSingleInstant(record.unit()))
                 .collect(Collectors.groupingBy(record -> record.unit().at(), TreeMap::new, Collectors.toList()));

@@ -11,6 +11,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.UsedRun;
 import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.history.Change;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
@@ -53,6 +54,7 @@ public final class VerdictReader {
     private final UnitFinder units;
     private final JoinEditRule joinEdits = new JoinEditRule(this);
     private final Map<JobName, Map<String, Verdict>> known = new HashMap<>();
+    private final Map<JobName, List<Change>> revisions = new HashMap<>();
     private final Map<JobName, MissIndex> misses = new HashMap<>();
     private final Map<JobName, Map<Backfill, BackfillPlan>> running = new HashMap<>();
 
@@ -68,6 +70,12 @@ public final class VerdictReader {
     /** When the store last went back in time. */
     public Optional<Instant> restoredAt() {
         return index.restored();
+    }
+
+    /** The job's kept revisions that were made after this time, oldest first. */
+    Stream<Change> changesAfter(JobName job, Instant since) {
+        return revisions.computeIfAbsent(job, source.archive()::changes).stream()
+                .filter(change -> change.at().isAfter(since));
     }
 
     VerdictSource source() {
