@@ -3,18 +3,12 @@ package io.dkron.core.verdict;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
 import io.dkron.core.chain.BranchRule;
-import io.dkron.core.chain.ChainRun;
-import io.dkron.core.chain.ChainRunSteps;
-import io.dkron.core.chain.ChainStep;
-import io.dkron.core.chain.ResumePlan;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
-import io.dkron.core.job.JobName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,15 +23,13 @@ public final class RepairPlanner {
             "a new job above it may be a renamed one whose work is done; to run that job too,"
                     + " repair only this instant and include added steps";
     private static final String CUT_OFF = "since an edit it depends on a join whose other parent has no such instant; ";
-    private static final String UNKNOWN_ABOVE =
-            "a job above it has no record of that work; repair the time of that job too, and include unknown instants";
 
     private final VerdictReader verdicts;
     private final Caller caller;
     private final Set<VerdictState> included;
     private final Predicate<Job> suspended;
     private final OverlapScopeRule.Decision scopes;
-    private final ChainRunChooser chains;
+    private final RepairStartPlanner starts;
     private final PipelineEditRule edits;
     private final RerunAdvisor advisor;
 
@@ -50,10 +42,8 @@ public final class RepairPlanner {
     private final Set<Verdict> reached = new HashSet<>();
 
     /** The successes that the repair outdates and cannot repeat. */
-    private final Set<Verdict> turningStale = new HashSet<>();
+    private final Set<Verdict> outdatedSuccesses = new HashSet<>();
 
-    private final Map<String, RepairPlan.Resume> resumes = new LinkedHashMap<>();
-    private final Map<JobName, RepairPlan.Range> backfills = new LinkedHashMap<>();
     private final List<Verdict> follows = new ArrayList<>();
     private final Set<Verdict> conditional = new HashSet<>();
     private final List<RepairPlan.Left> left = new ArrayList<>();
@@ -79,8 +69,8 @@ public final class RepairPlanner {
             OverlapScopeRule.Decision scopes,
             Set<Verdict> required) {
         this.required = required;
-        chains = new ChainRunChooser(verdicts);
         advisor = new RerunAdvisor(verdicts, edits, caller);
+        starts = new RepairStartPlanner(verdicts, edits, advisor, this::isWanted, reached);
         this.edits = edits;
         this.scopes = scopes;
         this.verdicts = verdicts;
@@ -134,10 +124,7 @@ public final class RepairPlanner {
                 .filter(verdict -> verdict.state() == VerdictState.SUCCESS && !reached.contains(verdict))
                 .filter(verdict -> verdicts.formerParents(verdict).anyMatch(reached::contains))
                 .forEach(required::add));
-        List<RepairPlan.Resume> oldestFirst = resumes.values().stream()
-                .sorted(Comparator.comparing(resume -> resume.verdicts().get(0).at()))
-                .toList();
-        return new RepairPlan(oldestFirst, List.copyOf(backfills.values()), follows, conditional, left);
+        return new RepairPlan(starts.resumes(), starts.backfills(), follows, conditional, left);
     }
 
     private boolean isWanted(Verdict verdict) {
@@ -170,7 +157,7 @@ public final class RepairPlanner {
         boolean lacksParent = (isFollowing && parents.staysBrokenWithout(reached, this::mayHaveSucceeded))
                 || needsStaleParent(parents, isFollowing);
         if (lacksParent && (verdict.state() == VerdictState.SUCCESS || verdict.state() == VerdictState.STALE)) {
-            turningStale.add(verdict);
+            outdatedSuccesses.add(verdict);
         }
         if (isSuccess
                 && (!isFollowing
@@ -201,7 +188,7 @@ public final class RepairPlanner {
     private boolean needsStaleParent(ParentVerdicts parents, boolean isFollowing) {
         return !ParentVerdicts.needsAny(parents.job())
                 && parents.all()
-                        .filter(turningStale::contains)
+                        .filter(outdatedSuccesses::contains)
                         .anyMatch(parent -> !isFollowing || parent.state() == VerdictState.STALE);
     }
 
@@ -222,10 +209,10 @@ public final class RepairPlanner {
     }
 
     private String whyBlocked(Verdict verdict, ParentVerdicts parents) {
-        if (parents.fulfilment() == ParentVerdicts.Fulfilment.UNKNOWN && !wouldRepeatParent(verdict, parents)) {
-            return UNKNOWN_ABOVE;
+        if (wouldRepeatParent(verdict, parents)) {
+            return REPLACED;
         }
-        return wouldRepeatParent(verdict, parents) ? REPLACED : BLOCKED;
+        return parents.fulfilment() == ParentVerdicts.Fulfilment.UNKNOWN ? RepairStartPlanner.UNKNOWN_ABOVE : BLOCKED;
     }
 
     private void require(ParentVerdicts parents) {
@@ -257,14 +244,8 @@ public final class RepairPlanner {
         return whyKeyIsMissing(verdict, parents)
                 .or(() -> whyNotStartable(job))
                 .or(() -> Optional.ofNullable(scopes.withheld().get(verdict)))
-                .or(() -> whyWorkIsDropped(List.of(verdict)))
-                .or(() -> start(job, verdict, parents));
-    }
-
-    /** It gives the same command as for that work itself, since following two would repeat jobs. */
-    private Optional<String> whyWorkIsDropped(List<Verdict> restarted) {
-        return edits.droppedBy(restarted)
-                .map(cut -> "starting it would leave out other undone work: " + advisor.describe(cut));
+                .or(() -> starts.whyWorkIsDropped(List.of(verdict)))
+                .or(() -> starts.start(job, verdict, parents));
     }
 
     /** Only if the leader has failed the job for that, since with {@code join: any} another parent may do. */
@@ -315,100 +296,5 @@ public final class RepairPlanner {
             return Optional.of("the job is disabled");
         }
         return Optional.of("the job is suspended").filter(any -> suspended.test(job));
-    }
-
-    private Optional<String> start(Job job, Verdict verdict, ParentVerdicts parents) {
-        Optional<RepairPlan.Resume> planned = plannedFor(job, verdict);
-        Optional<ChainRunSteps> kept = planned.isPresent()
-                ? planned.filter(resume -> !resume.isNew()).map(RepairPlan.Resume::chain)
-                : chains.kept(job, verdict, resumes::containsKey);
-        if (kept.isEmpty() && !job.definition().hasParents() && chains.suitsBackfill(job, verdict)) {
-            backfills
-                    .computeIfAbsent(job.name(), name -> new RepairPlan.Range(name, new ArrayList<>()))
-                    .verdicts()
-                    .add(verdict);
-            return Optional.empty();
-        }
-        Optional<ChainRunSteps> chain =
-                planned.map(RepairPlan.Resume::chain).or(() -> kept).or(() -> chains.created(job, verdict));
-        if (chain.isEmpty()
-                || (kept.isEmpty()
-                        && job.definition().hasParents()
-                        && parents.fulfilment() == ParentVerdicts.Fulfilment.UNKNOWN)) {
-            return Optional.of(
-                    job.definition().hasParents()
-                            ? "the results of the jobs above it are not kept; run the first job for that instant"
-                            : "its parameters are not kept; run the job with them for that instant");
-        }
-        if (parents.fulfilment() == ParentVerdicts.Fulfilment.UNKNOWN
-                && !chains.keepsUnknownParents(chain.get(), job, parents)) {
-            return Optional.of(UNKNOWN_ABOVE);
-        }
-        Optional<Verdict> lacking = chains.parentWithoutResult(chain.get(), job, parents);
-        if (lacking.isPresent()) {
-            return Optional.of(advisor.whereToBegin(lacking.get(), "is not kept"));
-        }
-        Optional<String> dropping = planned.isPresent() ? Optional.empty() : whyWorkIsDropped(undoneIn(chain.get()));
-        if (dropping.isPresent()) {
-            return dropping;
-        } else if (kept.isPresent()) {
-            return resume(kept.get(), verdict);
-        }
-        add(chain.get(), true, verdict);
-        return Optional.empty();
-    }
-
-    /** A resume also starts the outdated siblings of its jobs, so two for the same work would both run them. */
-    private Optional<RepairPlan.Resume> plannedFor(Job job, Verdict verdict) {
-        if (verdict.unit().span().isPresent()) {
-            return Optional.empty(); // a period has several chain runs, of which the last counts
-        }
-        return resumes.values().stream()
-                .filter(resume -> resume.verdicts()
-                                .get(0)
-                                .unit()
-                                .name()
-                                .equals(verdict.unit().name())
-                        && resume.chain().stepOf(job).isPresent()
-                        && verdicts.of(job, resume.chain().run()).unit().equals(verdict.unit()))
-                .findFirst();
-    }
-
-    private Optional<String> resume(ChainRunSteps chain, Verdict verdict) {
-        if (chain.run().finishedAt().isEmpty()) {
-            return Optional.of("its chain run is still running; repair it when that has ended");
-        }
-        if (chain.steps().values().stream().anyMatch(step -> isUnwanted(step, chain.run()))) {
-            return Optional.of("resuming its chain run would also start a job that is cancelled, unknown or under way");
-        }
-        add(chain, false, verdict);
-        return Optional.empty();
-    }
-
-    private void add(ChainRunSteps chain, boolean isNew, Verdict verdict) {
-        resumes.computeIfAbsent(chain.run().id(), id -> new RepairPlan.Resume(chain, isNew, new ArrayList<>(), reached))
-                .verdicts()
-                .add(verdict);
-    }
-
-    /** A resume may start any of them, not only the job that it is made for. */
-    private List<Verdict> undoneIn(ChainRunSteps chain) {
-        return chain.steps().values().stream()
-                .flatMap(step -> verdicts.source().graph().jobs().apply(step.job()).stream())
-                .map(job -> verdicts.of(job, chain.run()))
-                .filter(verdict -> !verdict.state().isDone())
-                .toList();
-    }
-
-    /** A resume starts all steps that did not succeed, unless a later run has. */
-    private boolean isUnwanted(ChainStep step, ChainRun chain) {
-        return ResumePlan.isResumable(step)
-                && verdicts.source()
-                        .graph()
-                        .jobs()
-                        .apply(step.job())
-                        .map(job -> verdicts.of(job, chain))
-                        .filter(verdict -> !verdict.state().isDone() && !isWanted(verdict))
-                        .isPresent();
     }
 }
