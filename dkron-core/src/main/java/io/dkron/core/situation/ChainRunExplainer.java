@@ -158,7 +158,7 @@ public final class ChainRunExplainer {
         }
         return advisor.insteadOfSkippingParent(work, added.newParents(step), added.deletedAbove(step))
                 .map(advice -> "The resume would start " + step.job()
-                        + " before a job that was inserted above it. To skip that job, resume with from (--from "
+                        + " before a job that was added above it. To skip that job, resume with from (--from "
                         + step.job() + "); "
                         + advice)
                 .or(() -> advisor.insteadOfUsingEarlierInstant(work)

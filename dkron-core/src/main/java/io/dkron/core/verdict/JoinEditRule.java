@@ -37,7 +37,7 @@ final class JoinEditRule {
 
     String advice(Verdict cutOff) {
         return verdicts.index().of(verdicts.jobOf(cutOff)).axis.joinsInstants()
-                ? "its period or round does not help, so resume a failed step with from (--from), or dismiss the work"
+                ? "a parent is not due in its period or round, so resume a failed step with from (--from), or dismiss the work"
                 : "set a join_period on the join in which each parent is due, and then repair that time";
     }
 

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 /** Groups the work that a repair starts into resumes and backfills. For one draft of a plan. */
 final class RepairStartPlanner {
     static final String UNKNOWN_ABOVE =
-            "a job above it has no record of that work; repair the time of that job too, and include unknown instants";
+            "the outcome of a job above it is unknown; repair the time of that job too, and include unknown instants";
 
     private final VerdictReader verdicts;
     private final ChainRunChooser chains;

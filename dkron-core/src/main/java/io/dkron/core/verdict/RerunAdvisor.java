@@ -50,7 +50,8 @@ public final class RerunAdvisor {
      */
     public Optional<String> insteadOfSkippingParent(Verdict work, List<JobName> newParents, int renamed) {
         if (renamed == 0 && !newParents.isEmpty() && verdicts.joinEdits().isCutOff(work)) {
-            return Optional.of("a repair leaves it: " + verdicts.joinEdits().advice(work));
+            return Optional.of(
+                    "a repair cannot run it yet: " + verdicts.joinEdits().advice(work));
         }
         ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());
         List<Verdict> added = parents.added()

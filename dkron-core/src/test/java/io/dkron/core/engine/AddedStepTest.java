@@ -27,7 +27,7 @@ class AddedStepTest extends EditFixture {
         edit("left", left);
 
         assertThat(resumeRefusal(chains.newest()).orElseThrow())
-                .startsWith("The resume would start left before a job that was inserted above it.")
+                .startsWith("The resume would start left before a job that was added above it.")
                 .endsWith("dkron chain repair left --from 2026-03-02T02:00:00Z --to 2026-03-02T02:00:00Z");
         assertThat(resumeRefusal(chains.newest(), "left")).isEmpty();
         assertThat(resumeRefusal(chains.newest(), "extract")).isEmpty();
