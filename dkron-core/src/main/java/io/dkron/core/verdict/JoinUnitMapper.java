@@ -44,18 +44,15 @@ final class JoinUnitMapper {
 
     /** Call it with all the job's records before they are mapped. */
     void read(Collection<OutcomeRecord> records) {
-        if (!axis.joinsInstants()
-                && records.stream().allMatch(record -> record.unit().span().isEmpty())) {
-            return; // most jobs have never joined by round or period
-        }
-        NavigableMap<Instant, List<OutcomeRecord>> instants = records.stream()
-                .filter(record -> isSingleInstant(record.unit()))
-                .collect(Collectors.groupingBy(record -> record.unit().at(), TreeMap::new, Collectors.toList()));
-        for (OutcomeRecord record : records) {
-            record.unit().span().ifPresent(span -> addRecordedSpan(record, span, instants));
-            if (record.unit().isPlainDate() && record.unit().hasDefaults()) {
-                days.put(record.unit().at(), record.unit());
-            }
+        records.stream()
+                .map(OutcomeRecord::unit)
+                .filter(unit -> unit.isPlainDate() && unit.hasDefaults())
+                .forEach(unit -> days.put(unit.at(), unit));
+        if (records.stream().anyMatch(record -> record.unit().span().isPresent())) {
+            NavigableMap<Instant, List<OutcomeRecord>> instants = records.stream()
+                    .filter(record -> isSingleInstant(record.unit()))
+                    .collect(Collectors.groupingBy(record -> record.unit().at(), TreeMap::new, Collectors.toList()));
+            records.forEach(record -> record.unit().span().ifPresent(span -> addRecordedSpan(record, span, instants)));
         }
         if (axis.periodic().isPresent()) {
             findSeparateInstants(records);
