@@ -239,11 +239,21 @@ public final class ChainRunExplainer {
                 .filter(job -> verdicts.of(job, run).state() == VerdictState.RUNNING)
                 .map(Job::name)
                 .collect(Collectors.toSet());
-        return plannedRestarts(run, steps).stream()
+        List<JobName> restarts = plannedRestarts(run, steps);
+        return restarts.stream()
                 .filter(restart -> Lineage.reachable(List.of(restart), jobs::parents).stream()
                         .anyMatch(running::contains))
                 .findFirst()
-                .map(job -> "A later run of " + job + ", or of a job above it, is running for this instant.");
+                .map(job -> "A later run of " + job + ", or of a job above it, is running for this instant.")
+                .or(() -> restarts.stream()
+                        .flatMap(job -> facts.jobs().apply(job).stream())
+                        .flatMap(job -> advisor
+                                .insteadOfRepeating(verdicts.of(job, run))
+                                .map(advice -> "A later run of " + job.name()
+                                        + " has succeeded for this instant, but a job above it is undone (" + advice
+                                        + ").")
+                                .stream())
+                        .findFirst());
     }
 
     /** Whether it did not succeed, and all that it left undone has succeeded for its instant since. */

@@ -83,6 +83,17 @@ public final class RerunAdvisor {
                 .map(run -> howToRepair(work, false));
     }
 
+    /** What to do instead of restarting this work; empty unless it has succeeded, and would stay stale since a job above is undone. */
+    public Optional<String> insteadOfRepeating(Verdict work) {
+        if (work.state() != VerdictState.STALE) {
+            return Optional.empty();
+        }
+        ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());
+        return parents.fulfilment() == ParentVerdicts.Fulfilment.BROKEN || parents.hasStale()
+                ? Optional.of(howToRepair(work, false))
+                : Optional.empty();
+    }
+
     /** How to do this work; empty unless it is undone although no parent stands in its way. */
     public Optional<String> howToRepairOverdue(Verdict work) {
         ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());

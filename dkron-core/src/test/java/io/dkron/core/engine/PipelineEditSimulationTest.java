@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 /** {@code -Ddkron.edit.seeds=N} tries more seeds. */
 class PipelineEditSimulationTest {
     /** Each has found a fault that the first few hundred do not reach. */
-    private static final long[] REGRESSION_SEEDS = {21_012, 30_327, 31_118, 40_786, 51_043, 51_817, 91_075};
+    private static final long[] REGRESSION_SEEDS = {21_012, 30_327, 31_118, 40_786, 51_043, 51_817, 91_075, 121_763};
 
     @Test
     void p31ResumesAndRepairsAfterEditsDoTheUndoneWorkAndNoOther() {

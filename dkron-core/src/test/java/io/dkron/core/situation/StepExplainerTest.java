@@ -142,6 +142,11 @@ class StepExplainerTest {
         bench.fail("right");
         assertThat(bench.chainRunExplainer().duplicateWork(chain, steps)).isEmpty();
         assertThat(bench.chainRunExplainer().plannedRestarts(chain, steps)).containsExactly(new JobName("right"));
+
+        bench.run("root", RERUN);
+        bench.fail("root");
+        assertThat(bench.chainRunExplainer().duplicateWork(chain, steps).orElseThrow())
+                .startsWith("A later run of left has succeeded for this instant, but a job above it is undone");
     }
 
     @Test
