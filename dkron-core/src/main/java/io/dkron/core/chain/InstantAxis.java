@@ -41,9 +41,12 @@ public record InstantAxis(PipelineGraph graph, List<Job> roots, Optional<Job> pe
         Optional<Rounds> rounds = RoundRule.of(graph, roots)
                 .filter(any -> joins.stream().anyMatch(join -> joinsIndependentParents(graph, join)))
                 .flatMap(rule -> rule.opener(Optional.empty())
-                        .or(() -> rule.opener(joins.stream()
-                                .flatMap(join -> observedOpener.apply(join).stream())
-                                .findFirst()))
+                        .or(() -> rule.opener(
+                                job,
+                                joins.stream()
+                                        .flatMap(join -> observedOpener.apply(join).stream())
+                                        .findFirst(),
+                                observedOpener))
                         .map(opener -> new Rounds(rule, opener)));
         return new InstantAxis(graph, roots, periodic, rounds);
     }

@@ -9,6 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -56,10 +57,7 @@ public record RoundRule(PipelineGraph graph, List<Job> roots, Duration interval)
      * order can be meant, so the one counts in which they first joined.
      */
     public Optional<Job> opener(Optional<JobName> observed) {
-        Instant saved = roots.stream()
-                .map(root -> root.state().anchor())
-                .max(Instant::compareTo)
-                .orElseThrow();
+        Instant saved = savedAt();
         return roots.stream()
                 .filter(root -> graph.next(root, saved)
                         .filter(first -> othersFollowSoon(root, first))
@@ -68,6 +66,60 @@ public record RoundRule(PipelineGraph graph, List<Job> roots, Duration interval)
                 .or(() -> roots.stream()
                         .filter(root -> observed.equals(Optional.of(root.name())))
                         .findFirst());
+    }
+
+    /**
+     * The opener for a job that may have joins of fewer roots above it. Its first join has seen only the last instants of their
+     * rounds, so its own round is moved back until it cuts through none of theirs.
+     *
+     * @param observedAbove the root that came first when the parents of such a join first joined
+     */
+    public Optional<Job> opener(Job job, Optional<JobName> observed, Function<Job, Optional<JobName>> observedAbove) {
+        Optional<Job> opener = opener(observed);
+        if (roots.size() < 3 || opener.isEmpty() || opener(Optional.empty()).isPresent()) {
+            return opener;
+        }
+        List<InnerRound> inner = graph.joinsAbove(job).stream()
+                .flatMap(join -> innerRound(join, observedAbove.apply(join)).stream())
+                .toList();
+        Job moved = opener.get();
+        for (int i = 0;
+                i < inner.size();
+                i++) { // bounded, since the inner rounds together can cover the whole interval
+            Job candidate = moved;
+            moved = inner.stream()
+                    .filter(round -> cutsThrough(candidate, round))
+                    .map(InnerRound::opener)
+                    .findFirst()
+                    .orElse(candidate);
+        }
+        return Optional.of(moved);
+    }
+
+    private record InnerRound(List<Job> roots, Job opener) {}
+
+    private Optional<InnerRound> innerRound(Job join, Optional<JobName> observed) {
+        List<Job> own = graph.roots(join.name());
+        return own.size() > 1 && own.size() < roots.size()
+                ? new RoundRule(graph, own, interval).opener(observed).map(opener -> new InnerRound(own, opener))
+                : Optional.empty();
+    }
+
+    /** Whether, from an instant of the candidate on, a root of that round is due before its opener. */
+    private boolean cutsThrough(Job candidate, InnerRound round) {
+        return graph.next(candidate, savedAt())
+                .map(at -> at.minusNanos(1))
+                .filter(at -> round.roots().stream()
+                        .flatMap(root -> graph.next(root, at).stream())
+                        .anyMatch(end(round.opener(), at)::isAfter))
+                .isPresent();
+    }
+
+    private Instant savedAt() {
+        return roots.stream()
+                .map(root -> root.state().anchor())
+                .max(Instant::compareTo)
+                .orElseThrow();
     }
 
     /** Within half an interval, and on the same day, or in the same part of it for a shorter interval. */

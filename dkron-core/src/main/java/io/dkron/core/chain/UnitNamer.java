@@ -174,7 +174,7 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
             Job join = axis.periodic().get();
             ZoneId zone = graph.periodZone(join).orElseThrow();
             boolean ofFirstJob = !hasOwnZone(join) && !hasOwnZone(other) && WorkUnit.isSameZone(zone, rootZone(axis));
-            own = ofPeriod(axis, unit.at(), ofFirstJob ? unit.zone() : zone);
+            own = ofPeriod(axis, instantInPeriod(axis, other.name(), unit), ofFirstJob ? unit.zone() : zone);
         } else if (unit.span().isPresent() || (axis.roots().size() > 1 && !unit.isRequested())) {
             own = axis.rounds().isPresent() || unit.span().isPresent()
                     ? ofTime(job, axis, unit.at())
@@ -184,6 +184,27 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
         return hasOwnZone(job) || (hasOwnZone(other) && own.span().isEmpty())
                 ? own.withZone(graph.dateZone(job, other.name()))
                 : own;
+    }
+
+    public PeriodAligner aligner(InstantAxis axis, JobName above) {
+        return PeriodAligner.of(this, axis, above);
+    }
+
+    /** The instant by which this work of a job above counts for a period: its own, unless its round ends in a later period. */
+    public Instant instantInPeriod(InstantAxis axis, JobName above, WorkUnit unit) {
+        return axis.periodic()
+                .filter(any -> unit.span().isEmpty() && !unit.isRequested())
+                .flatMap(join -> graph.period(join, unit.at()))
+                .map(period -> aligner(axis, above).instantFor(unit.at(), period))
+                .orElse(unit.at());
+    }
+
+    /** The same for a chain run, whose own time can differ from the scheduled one that it stands for. */
+    public Instant instantInPeriod(Job job, ChainRun run) {
+        return run.unit()
+                .flatMap(first -> Optional.of(instantInPeriod(axisOf(job), run.root(), first))
+                        .filter(first.at()::isBefore))
+                .orElse(run.at());
     }
 
     /** The unit of a backfill's instant. An edit does not move the instants that it has yet to start to other days. */

@@ -236,7 +236,8 @@ final class OutcomeIndex {
         Optional<JobOutcomes.UnitRecords> period = unit.span().isPresent()
                 ? own.find(unit)
                 : beforeJoining(own, unit)
-                        .or(() -> own.spanning(unit, own.followsFirstJobs && !UnitNamer.hasOwnZone(parent)));
+                        .or(() -> own.spanning(
+                                inPeriod(own, parent, unit), own.followsFirstJobs && !UnitNamer.hasOwnZone(parent)));
         return period.map(JobOutcomes.UnitRecords::unit)
                 .orElseGet(() -> own.recorded(
                         UnitNamer.inherits(own.job)
@@ -245,6 +246,14 @@ final class OutcomeIndex {
                                 : namerBeforeEdit(own, parent, unit)
                                         .map(then -> then.beside(own.job, parent, unit))
                                         .orElseGet(() -> namer.beside(own.job, own.axis, parent, unit))));
+    }
+
+    /** The unit, moved to the last instant of its round if that is in a later period of the job. */
+    private WorkUnit inPeriod(JobOutcomes own, Job above, WorkUnit unit) {
+        Instant at = namer.instantInPeriod(own.axis, above.name(), unit);
+        return at.equals(unit.at())
+                ? unit
+                : WorkUnit.of(at, unit.zone(), unit.isDated()).withVariant(unit.variant());
     }
 
     /** The record of that date from before the job became a join. Under another name, a repair would never complete it. */

@@ -138,7 +138,13 @@ final class UnitFinder {
         }
         Optional<WorkUnit> same = theirs.find(unit).map(JobOutcomes.UnitRecords::unit);
         if (unit.span().isPresent() && same.flatMap(WorkUnit::span).isEmpty()) {
-            return inSpan(theirs, unit, index.of(job).followsFirstJobs && !UnitNamer.hasOwnZone(ancestor));
+            // The units of a job with rounds are at the last instants of those already.
+            WorkUnit aligned = theirs.axis.joinsInstants()
+                    ? unit
+                    : unit.withSpan(index.namer
+                            .aligner(index.of(job).axis, ancestor.name())
+                            .timesOf(unit.span().get()));
+            return inSpan(theirs, aligned, index.of(job).followsFirstJobs && !UnitNamer.hasOwnZone(ancestor));
         } else if (same.isPresent()) {
             return List.of(same.get());
         } else if (theirs.axis.names().equals(index.of(job).axis.names())) {

@@ -2,6 +2,7 @@ package io.dkron.core.engine.chain;
 
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.InstantAxis;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.engine.run.ChainTimeoutEnforcer;
@@ -17,6 +18,7 @@ import io.dkron.core.job.JobParameter;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.ParameterValues;
 import io.dkron.core.json.Json;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Collection;
@@ -50,16 +52,29 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
         return run.backfill().map(input::withBackfill).orElseGet(() -> input.withRerun(run.isRerun()));
     }
 
-    /** An overnight round, and a day from before the job joined one, keep their date whichever parent's chain run starts them. */
+    /** That of the chain run, unless the job's work has another date or period. Those must not depend on which parent ends last. */
     private Instant instantOf(OpenChainRun chain, JobEntry entry) {
         Instant at = chain.run().at();
-        return chain.step(entry.name())
+        Optional<WorkUnit> other = chain.step(entry.name())
                 .flatMap(ChainStep::unit)
-                .filter(unit -> (unit.isPlainDate() || unit.isOvernightRound())
-                        && !unit.day().equals(LocalDate.ofInstant(at, unit.zone()))
-                        && jobs.graph().roots(entry.name()).size() > 1)
-                .map(WorkUnit::at)
-                .orElse(at);
+                .filter(unit -> unit.span().filter(span -> !span.contains(at)).isPresent()
+                        || (unit.isDated() && !unit.day().equals(LocalDate.ofInstant(at, unit.zone()))));
+        if (other.isEmpty()) {
+            return at;
+        }
+        WorkUnit unit = other.get();
+        InstantAxis axis = jobs.namer().axisOf(entry.job());
+        if (unit.isPlainDate()) { // a day from before the job became a join
+            return axis.roots().size() > 1 ? unit.at() : at;
+        } else if (axis.periodic().isPresent()) {
+            return jobs.namer().instantInPeriod(entry.job(), chain.run());
+        }
+        boolean hasOtherDate = unit.isDated() && !unit.day().equals(LocalDate.ofInstant(at, unit.zone()));
+        return hasOtherDate
+                        && Duration.between(at, unit.at()).toDays() == 0
+                        && axis.rounds().isPresent()
+                ? unit.at()
+                : at;
     }
 
     /** By the schedule of the first job that is due at this instant, so that consecutive runs cover adjacent times. */

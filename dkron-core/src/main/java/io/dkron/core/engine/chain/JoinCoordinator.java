@@ -21,6 +21,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.Join;
 import io.dkron.core.job.JoinPeriod;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -99,8 +100,11 @@ final class JoinCoordinator {
     /** Writes in the present step, which must also store the verdict. */
     JoinDecision judge(
             OpenChainRun chain, JobEntry job, JoinRule bySteps, Map<JobName, ParentEnd> joined, Instant now) {
-        Set<JobName> reachedSince = reachedElsewhere(chain, job);
-        JoinRule rule = bySteps.deferring(reachedSince);
+        Set<JobName> elsewhere = new HashSet<>(reachedElsewhere(chain, job));
+        if (job.definition().isSet(JobFields.JOIN_PERIOD)) {
+            elsewhere.addAll(byPeriod.parentsOfLaterPeriod(chain, job));
+        }
+        JoinRule rule = bySteps.deferring(elsewhere);
         JoinRule.Verdict alone = rule.judge(job.definition().get(JobFields.JOIN), joined);
         boolean hasPeriod = job.definition().isSet(JobFields.JOIN_PERIOD)
                 && alone.state() != StepState.WAITING
@@ -111,7 +115,7 @@ final class JoinCoordinator {
             return new JoinDecision(alone);
         }
         Map<JobName, ParentEnd> own = inputs.exported(chain, job);
-        own.keySet().removeAll(reachedSince);
+        own.keySet().removeAll(elsewhere);
         JoinArrival arrival = new JoinArrival(chain, job, rule, own, joined, now);
         if (hasPeriod) {
             return byPeriod.judge(arrival);
@@ -163,7 +167,7 @@ final class JoinCoordinator {
     }
 
     private Optional<RoundJoiner> byRound(JobEntry job, RoundRule rounds) {
-        return rounds.opener(pending.opener(job))
+        return rounds.opener(job.job(), pending.opener(job), jobs.namer().observedOpener())
                 .map(opener -> new RoundJoiner(jobs, periods, collector, starter, rounds, opener, chains));
     }
 

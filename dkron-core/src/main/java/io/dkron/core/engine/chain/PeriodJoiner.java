@@ -2,6 +2,7 @@ package io.dkron.core.engine.chain;
 
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.PeriodJoin;
@@ -18,6 +19,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -45,7 +47,15 @@ record PeriodJoiner(
                 .periodZone(job.job())
                 .map(any -> job.definition()
                         .get(JobFields.JOIN_PERIOD)
-                        .around(chain.run().at(), chains.unitOf(chain, job).zone()));
+                        .around(
+                                chains.namerOf(chain.run(), job.job()).instantInPeriod(job.job(), chain.run()),
+                                chains.unitOf(chain, job).zone()));
+    }
+
+    /** The times of a first job that belong to the job's period. */
+    private JoinPeriod.Range timesOf(JobName root, JobEntry job, JoinPeriod.Range period) {
+        UnitNamer namer = jobs.namer();
+        return namer.aligner(namer.axisOf(job.job()), root).timesOf(period);
     }
 
     private PipelineGraph graphOf(OpenChainRun chain, JobEntry job) {
@@ -55,7 +65,7 @@ record PeriodJoiner(
     /** Whether the chain run stands for the whole period, by the schedule of today or of its time. */
     boolean completes(OpenChainRun chain, JobEntry job, JoinPeriod.Range range) {
         ChainRun run = chain.run();
-        return graphOf(chain, job).completes(run.root(), run.at(), range)
+        return graphOf(chain, job).completes(run.root(), run.at(), timesOf(run.root(), job, range))
                 || (run.isRerun()
                         && chains.unitOf(chain, job).at().equals(run.at())
                         && !run.at().equals(range.from()));
@@ -68,6 +78,19 @@ record PeriodJoiner(
 
     Optional<PeriodJoin> emptyRecord(OpenChainRun chain, JobEntry job) {
         return rangeOf(chain, job).map(range -> PeriodJoin.empty(job.job(), range, chains.dateOfJoin(chain, job)));
+    }
+
+    /** The parents whose round in this chain run ends after the job's period. That takes a further path from the same first job. */
+    Set<JobName> parentsOfLaterPeriod(OpenChainRun chain, JobEntry job) {
+        return job.definition().parents().stream()
+                .filter(parent -> chain.step(parent)
+                        .flatMap(ChainStep::unit)
+                        .filter(WorkUnit::isOvernightRound)
+                        .filter(round -> rangeOf(chain, job)
+                                .filter(range -> !round.at().isBefore(range.until()))
+                                .isPresent())
+                        .isPresent())
+                .collect(Collectors.toSet());
     }
 
     /** Empty unless the parent's unit is the last of the period. */
@@ -95,7 +118,7 @@ record PeriodJoiner(
         if (!completes(arrival.chain(), arrival.job(), range)) {
             periods.put(before); // so that it is missed if the last instant never ends
             boolean mayStart = before.joined() ? succeeded(arrival) : starter.isHandedOver(arrival, before);
-            return mayStart && isLastRerun(arrival, range)
+            return mayStart && isLastRerun(arrival, timesOf(run.root(), arrival.job(), range))
                     ? start(arrival, JoinStarter.byStoredEnds(arrival, before), before)
                     : new JoinDecision(StepState.DEFERRED, StepReason.of(StepReason.LATER_INSTANT));
         }
@@ -115,8 +138,14 @@ record PeriodJoiner(
     }
 
     private JoinDecision start(JoinArrival arrival, JoinRule.Verdict verdict, PeriodJoin join) {
+        Map<JobName, JoinPeriod.Range> times = new HashMap<>();
         return starter.start(
-                arrival, verdict, join, other -> join.range().contains(other.at()), awaitsBackfill(arrival, join));
+                arrival,
+                verdict,
+                join,
+                other -> times.computeIfAbsent(other.root(), root -> timesOf(root, arrival.job(), join.range()))
+                        .contains(other.at()),
+                awaitsBackfill(arrival, join));
     }
 
     /**
@@ -132,8 +161,9 @@ record PeriodJoiner(
                 jobs.graph().roots(arrival.job().name()).stream().map(Job::name).collect(Collectors.toSet());
         return backfills.repairing(arrival.now()).stream()
                 .filter(backfill -> roots.contains(backfill.job()) && !isOwn(backfill, run))
-                .anyMatch(backfill ->
-                        backfills.remaining(backfill, join.range()).anyMatch(at -> !hasChainRun(backfill, at)));
+                .anyMatch(backfill -> backfills
+                        .remaining(backfill, timesOf(backfill.job(), arrival.job(), join.range()))
+                        .anyMatch(at -> !hasChainRun(backfill, at)));
     }
 
     private static boolean isOwn(Backfill backfill, ChainRun run) {
@@ -180,8 +210,10 @@ record PeriodJoiner(
     private PeriodJoin withoutEarlyRuns(JoinArrival arrival, PeriodJoin join) {
         Map<JobName, ParentEnd> ends = new TreeMap<>(join.ends());
         ends.keySet()
-                .removeIf(parent ->
-                        !arrival.own().containsKey(parent) && jobs.graph().isStillDue(parent, join.range()));
+                .removeIf(parent -> !arrival.own().containsKey(parent)
+                        && jobs.graph().roots(parent).stream()
+                                .anyMatch(root -> jobs.graph()
+                                        .isStillDue(root.name(), timesOf(root.name(), arrival.job(), join.range()))));
         return PeriodJoin.empty(arrival.job().job(), join.range(), join.date())
                 .withEnds(ends)
                 .withDeadline(join.joined() ? deadline(arrival, join.range()) : join.deadline());
