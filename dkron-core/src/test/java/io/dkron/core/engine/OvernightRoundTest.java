@@ -57,15 +57,65 @@ class OvernightRoundTest {
 
     @Test
     void aSlowEarlierParentDoesNotGiveTheJoinThePreviousDate() {
-        pipeline.until(3, 22);
-        pipeline.bench.pass(Duration.between(pipeline.bench.now, march(3, 23)));
-        pipeline.bench.pass(Duration.ofHours(2));
-
-        Stream.of("rates", "extract").forEach(pipeline.chains::succeed);
+        endTheEarlierParentLast(3);
 
         assertThat(pipeline.bench.orders.get(0).variables().run())
                 .containsEntry("DKRON_SCHEDULED_AT", "2026-03-04T01:00:00Z")
                 .containsEntry("DKRON_PREVIOUS_SCHEDULED_AT", "2026-03-03T01:00:00Z");
         assertThat(pipeline.during(() -> {})).containsExactly("join 03-04", "publish 03-04");
+    }
+
+    private void endTheEarlierParentLast(int day) {
+        pipeline.work();
+        pipeline.until(day, 22);
+        pipeline.bench.pass(Duration.between(pipeline.bench.now, march(day, 23)));
+        pipeline.bench.pass(Duration.ofHours(2));
+        Stream.of("rates", "extract").forEach(pipeline.chains::succeed);
+    }
+
+    private List<VerdictBench.Process> runsOfLeft() {
+        return pipeline.processes.stream()
+                .filter(each -> each.job().equals("left"))
+                .toList();
+    }
+
+    @Test
+    void aWeekEndsWithTheNightBeforeItsSunday() {
+        pipeline.days.runs.save("left", "'parent_job':'join','join_period':'week'");
+
+        endTheEarlierParentLast(7); // a Saturday
+        endTheEarlierParentLast(8);
+        pipeline.work();
+
+        assertThat(runsOfLeft())
+                .extracting(VerdictBench.Process::inputs)
+                .containsExactly(Map.of("join", pipeline.lastResult("join", 8)));
+    }
+
+    @Test
+    void aDayThatAlsoNeedsTheEarlierParentGetsNoResultOfTheNextNight() {
+        pipeline.days.runs.save("left", "'needs':[{'job':'extract'},{'job':'join'}],'join_period':'day'");
+
+        endTheEarlierParentLast(4);
+        pipeline.work();
+        pipeline.until(6, 0);
+        pipeline.repair(4, 5);
+
+        assertThat(runsOfLeft())
+                .extracting(each -> each.day() + " " + each.inputs().get("join"))
+                .containsExactly("03-04 " + pipeline.lastResult("join", 4), "03-05 " + pipeline.lastResult("join", 5));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"extract rates", "rates extract"})
+    void aRepairOfBothParentsRunsACleanUpOnce(String order) {
+        pipeline.days.runs.save("left", "'needs':[{'job':'join','on':'always'}]");
+        pipeline.days.failing.addAll(List.of("extract 03-03", "rates 03-04"));
+        pipeline.until(4, 12);
+        pipeline.startRepair(3, 4);
+
+        Stream.of(order.split(" ")).forEach(pipeline.chains::succeed);
+
+        assertThat(pipeline.during(() -> {})).containsExactlyInAnyOrder("join 03-04", "left 03-04", "publish 03-04");
     }
 }

@@ -33,14 +33,12 @@ record JoinStarter(Jobs jobs, PeriodRegistry periods, OpenChainRuns chains, Join
             Predicate<ChainRun> counts,
             boolean moreToCome) {
         if (verdict.state() != StepState.READY) {
-            return new JoinDecision(verdict);
+            return withoutStart(arrival, verdict, join, counts);
         }
         boolean isRerun = arrival.run().isRerun();
         JobName first = arrival.chain().firstJob();
         boolean scoped = isScoped(first);
-        List<OpenChainRun> pending = chains.all().stream()
-                .filter(other -> counts.test(other.run()) && hasPendingParent(other, arrival))
-                .toList();
+        List<OpenChainRun> pending = pending(arrival, counts);
         if ((isRerun && holds.isHeld(arrival.job().name()))
                 || (moreToCome && !scoped)
                 || pending.stream().anyMatch(other -> !scoped || !waitsForScope(other, first))) {
@@ -54,6 +52,28 @@ record JoinStarter(Jobs jobs, PeriodRegistry periods, OpenChainRuns chains, Join
         periods.put(join.asJoined());
         return new JoinDecision(
                 verdict, () -> periods.put(join.withDeadline(Optional.empty()))); // the skip is its miss
+    }
+
+    /** While another rerun may still replace a parent's failure, that one decides. A clean-up below would otherwise run in both. */
+    private JoinDecision withoutStart(
+            JoinArrival arrival, JoinRule.Verdict verdict, PeriodJoin join, Predicate<ChainRun> counts) {
+        boolean mayChange = verdict.state() == StepState.NOT_REACHED
+                && verdict.reason().code().equals(StepReason.CONDITION)
+                && !verdict.isNotNeeded()
+                && arrival.run().isRerun()
+                && !join.joined();
+        if (mayChange && holds.isHeld(arrival.job().name())) {
+            return postpone(join, StepState.WAITING);
+        }
+        return mayChange && !pending(arrival, counts.and(ChainRun::isRerun)).isEmpty()
+                ? postpone(join, StepState.DEFERRED)
+                : new JoinDecision(verdict);
+    }
+
+    private List<OpenChainRun> pending(JoinArrival arrival, Predicate<ChainRun> counts) {
+        return chains.all().stream()
+                .filter(other -> counts.test(other.run()) && hasPendingParent(other, arrival))
+                .toList();
     }
 
     private JoinDecision postpone(PeriodJoin join, StepState state) {
