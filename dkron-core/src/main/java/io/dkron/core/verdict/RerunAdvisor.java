@@ -7,6 +7,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.outcome.OutcomeRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,8 @@ import java.util.stream.Collectors;
 
 /** Tells a caller which job has to run again if a stored result is of no use. It names only jobs that the caller may see. */
 public final class RerunAdvisor {
+    private static final String TO_REPAIR = "to run all that is missing: ";
+
     private final VerdictReader verdicts;
     private final PipelineEditRule edits;
     private final Caller caller;
@@ -69,18 +72,33 @@ public final class RerunAdvisor {
      * The whole period would be judged by a run with the input of an earlier instant.
      */
     public Optional<String> insteadOfUsingEarlierInstant(Verdict work) {
-        return work.run()
+        Optional<OutcomeRecord> earlier = work.run()
                 .filter(run ->
-                        work.unit().span().isPresent() && run.unit().span().isEmpty())
-                .filter(run -> {
-                    ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());
-                    return parents.byParent().keySet().stream()
-                            .filter(parent -> !run.ranWithout(parent))
-                            .flatMap(parent -> parents.last(parent).stream())
-                            .anyMatch(last -> !last.state().isDone()
-                                    && last.at().isAfter(run.unit().at()));
-                })
-                .map(run -> howToRepair(work, false));
+                        work.unit().span().isPresent() && run.unit().span().isEmpty());
+        if (earlier.isEmpty()) {
+            return Optional.empty();
+        }
+        ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());
+        List<Verdict> undone = parents.byParent().keySet().stream()
+                .filter(parent -> !earlier.get().ranWithout(parent))
+                .flatMap(parent -> parents.last(parent).stream())
+                .filter(last -> !last.state().isDone()
+                        && last.at().isAfter(earlier.get().unit().at()))
+                .toList();
+        if (undone.isEmpty()) {
+            return Optional.empty();
+        } else if (undone.stream()
+                .anyMatch(last -> last.state().isUnderWay()
+                        || last.at().isAfter(verdicts.source().now()))) {
+            return Optional.of("otherwise wait for that instant, and then repair what is still undone");
+        }
+        if (undone.stream().noneMatch(last -> last.state() == VerdictState.UNKNOWN)
+                || !work.unit().variant().isEmpty()) {
+            return Optional.of(howToRepair(work, false));
+        }
+        SortedSet<Instant> times = undoneTimes(work);
+        undone.stream().filter(this::isReadable).forEach(last -> times.add(last.at()));
+        return Optional.of(TO_REPAIR + repairCommand(work.job(), times.first(), times.last()) + " --include unknown");
     }
 
     /** What to do instead of restarting this work; empty unless it has succeeded, and would stay stale since a job above is undone. */
@@ -113,19 +131,25 @@ public final class RerunAdvisor {
         if (!work.unit().variant().isEmpty()) {
             return howToRerun(work);
         }
-        SortedSet<Instant> times = Lineage.reachable(List.of(work), verdicts::above).stream()
-                .filter(each -> each.equals(work)
-                        || (each.state().needsRepair()
-                                && caller.may(Role.READ, verdicts.jobOf(each).definition())))
-                .map(Verdict::at)
-                .collect(Collectors.toCollection(TreeSet::new));
+        SortedSet<Instant> times = undoneTimes(work);
         String undone = repairCommand(work.job(), times.first(), times.last());
         if (!includeAdded) {
-            return "to run all that is missing: " + undone;
+            return TO_REPAIR + undone;
         }
         // With the whole range, it would also run the added jobs for the instants in between that are done.
         String added = repairCommand(work.job(), work.at(), work.at()) + " --include added";
-        return "to run all that is missing: " + (times.size() == 1 ? added : undone + ", and then " + added);
+        return TO_REPAIR + (times.size() == 1 ? added : undone + ", and then " + added);
+    }
+
+    private SortedSet<Instant> undoneTimes(Verdict work) {
+        return Lineage.reachable(List.of(work), verdicts::above).stream()
+                .filter(each -> each.equals(work) || (each.state().needsRepair() && isReadable(each)))
+                .map(Verdict::at)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private boolean isReadable(Verdict work) {
+        return caller.may(Role.READ, verdicts.jobOf(work).definition());
     }
 
     private static String repairCommand(JobName job, Instant from, Instant to) {
@@ -150,7 +174,7 @@ public final class RerunAdvisor {
     }
 
     String whereToBegin(Verdict parent, String fault) {
-        if (!caller.may(Role.READ, verdicts.jobOf(parent).definition())) {
+        if (!isReadable(parent)) {
             return "the result of a job above it " + fault + "; that job has to run again";
         }
         return "the result of " + parent.job() + " " + fault + "; "

@@ -375,7 +375,10 @@ class NewJoinTest {
         pipeline.until(2, hour);
 
         assertThat(resumeRefusal(run).isPresent()).isEqualTo(isRefused);
-        if (!isRefused) {
+        if (isRefused) {
+            assertThat(resumeRefusal(run).orElseThrow())
+                    .contains(lastFails ? "dkron chain repair left" : "wait for that instant");
+        } else {
             pipeline.during(() -> pipeline.resume(run));
             assertThat(pipeline.last("left", 2).orElseThrow().inputs())
                     .containsEntry("extract", pipeline.lastResult("extract", 2));
@@ -395,7 +398,8 @@ class NewJoinTest {
         pipeline.rerun("rates", 2, false);
 
         assertThat(resumeRefusal(run).orElseThrow())
-                .startsWith("The resume would start left with the result of an earlier instant");
+                .startsWith("The resume would start left with the result of an earlier instant")
+                .endsWith("--from 2026-03-02T18:00:00Z --to 2026-03-02T18:00:00Z --include unknown");
         assertThat(pipeline.repair(2, 2, VerdictState.UNKNOWN))
                 .filteredOn("left 03-02"::equals)
                 .hasSize(1);
