@@ -66,7 +66,13 @@ record BackfillWarnings(
         return joinsInRounds(job)
                 ? needsOthers(job, others, "round", instants.stream())
                 : List.of(job.name() + " will not run: a backfill cannot tell which runs of " + names(jobs(others))
-                        + " belong to its instants; set join_period on " + job.name());
+                        + " belong to its instants; set join_period on " + job.name() + adviceForRounds(job));
+    }
+
+    private String adviceForRounds(Job job) {
+        return RoundRule.of(graph, graph.roots(job.name())).isPresent()
+                ? ", or, if they fall on different dates, first run its parents for one round with at, and then repair the others"
+                : "";
     }
 
     private boolean joinsInRounds(Job job) {
