@@ -38,7 +38,10 @@ class BackfillWarningsTest extends PipelineFixture {
     void aJoinWithoutKnownRoundsIsNotReached() {
         save("prices", atHour("18"));
         save("revenue", BOTH);
-        assertThat(warnings()).singleElement().asString().contains("revenue will not run", "prices", "join_period");
+        assertThat(warnings())
+                .singleElement()
+                .asString()
+                .contains("revenue will not run", "prices", "join_period", "for one round");
         observed = Optional.of(orders);
         assertThat(warnings()).singleElement().asString().contains("prices ended for the same round");
         save("prices", atHour("*"));
