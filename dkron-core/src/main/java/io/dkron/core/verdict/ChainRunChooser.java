@@ -12,6 +12,7 @@ import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
 import io.dkron.core.job.ParameterValues;
 import io.dkron.core.outcome.OutcomeRecord;
 import io.dkron.core.time.Nanos;
@@ -207,8 +208,9 @@ final class ChainRunChooser {
 
     /** @param wanted after an edit, its job can have both a day and a period for the first job's unit */
     private ChainRunSteps created(Job root, WorkUnit unit, SortedMap<String, String> params, Verdict wanted) {
+        Map<JobName, Verdict> inherited = withHeirs(wanted);
         List<Verdict> all = verdicts.withAllBelow(root, unit)
-                .map(each -> each.job().equals(wanted.job()) ? wanted : each)
+                .map(each -> inherited.getOrDefault(each.job(), each))
                 .toList();
         Map<JobName, ChainStep> steps =
                 all.stream().collect(Collectors.toMap(Verdict::job, each -> unreached(each, unit.at())));
@@ -216,6 +218,17 @@ final class ChainRunChooser {
                 Trigger.MANUAL, "", unit.at(), params, Optional.empty(), true, Optional.of(unit), Optional.empty());
         ChainRun run = ChainRun.opened(newId(root, unit, all), root.name(), origin, source.now());
         return new ChainRunSteps(run.ended(steps.values(), source.now()), steps);
+    }
+
+    /** This work, and that of the jobs below which have its unit. */
+    private Map<JobName, Verdict> withHeirs(Verdict work) {
+        return Lineage.reachable(
+                        List.of(work),
+                        parent -> verdicts.followers(parent)
+                                .filter(follower -> UnitNamer.inherits(verdicts.jobOf(follower)))
+                                .toList())
+                .stream()
+                .collect(Collectors.toMap(Verdict::job, each -> each, (first, again) -> first));
     }
 
     /** Without a unit, it gets one from the chain run's. */
