@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -20,8 +21,14 @@ import java.util.stream.Stream;
  *
  * @param periodic the nearest job at or above it that joins by period
  * @param rounds empty if there is such a job
+ * @param aligners for the first jobs that reach the period through a join by round
  */
-public record InstantAxis(PipelineGraph graph, List<Job> roots, Optional<Job> periodic, Optional<Rounds> rounds) {
+public record InstantAxis(
+        PipelineGraph graph,
+        List<Job> roots,
+        Optional<Job> periodic,
+        Optional<Rounds> rounds,
+        Map<JobName, PeriodAligner> aligners) {
     private static final int MAX_STEPS = 100_000; // of a walk through a period
 
     public record Rounds(RoundRule rule, Job opener) {}
@@ -29,26 +36,37 @@ public record InstantAxis(PipelineGraph graph, List<Job> roots, Optional<Job> pe
     /** @param observedOpener the root that came first when a job's parents first joined */
     public static InstantAxis of(PipelineGraph graph, Job job, Function<Job, Optional<JobName>> observedOpener) {
         if (!job.definition().hasParents()) { // most jobs, and asked for each run by hand
-            return new InstantAxis(graph, List.of(job), Optional.empty(), Optional.empty());
+            return new InstantAxis(graph, List.of(job), Optional.empty(), Optional.empty(), Map.of());
         }
         List<Job> roots = graph.roots(job.name());
         Optional<Job> periodic = graph.nearestJoinByPeriod(job)
                 .filter(join -> graph.periodZone(join).isPresent());
         if (periodic.isPresent() || roots.size() < 2) {
-            return new InstantAxis(graph, roots, periodic, Optional.empty());
+            return new InstantAxis(
+                    graph,
+                    roots,
+                    periodic,
+                    Optional.empty(),
+                    periodic.filter(any -> roots.size() > 1)
+                            .map(join -> PeriodAligner.byRoot(graph, join, observedOpener))
+                            .orElse(Map.of()));
         }
         List<Job> joins = graph.joinsAbove(job);
         Optional<Rounds> rounds = RoundRule.of(graph, roots)
                 .filter(any -> joins.stream().anyMatch(join -> joinsIndependentParents(graph, join)))
                 .flatMap(rule -> rule.opener(Optional.empty())
-                        .or(() -> rule.opener(
-                                job,
-                                joins.stream()
-                                        .flatMap(join -> observedOpener.apply(join).stream())
-                                        .findFirst(),
-                                observedOpener))
+                        .or(() -> rule.opener(job, observedByWidest(graph, joins, observedOpener), observedOpener))
                         .map(opener -> new Rounds(rule, opener)));
-        return new InstantAxis(graph, roots, periodic, rounds);
+        return new InstantAxis(graph, roots, periodic, rounds, Map.of());
+    }
+
+    /** A join of fewer roots cannot tell where the others belong. */
+    private static Optional<JobName> observedByWidest(
+            PipelineGraph graph, List<Job> joins, Function<Job, Optional<JobName>> observedOpener) {
+        return joins.stream()
+                .filter(join -> observedOpener.apply(join).isPresent())
+                .max(Comparator.comparingInt(join -> graph.roots(join.name()).size()))
+                .flatMap(observedOpener);
     }
 
     private static boolean joinsIndependentParents(PipelineGraph graph, Job join) {
@@ -110,7 +128,7 @@ public record InstantAxis(PipelineGraph graph, List<Job> roots, Optional<Job> pe
     public Instant instantOf(Instant worksFor) {
         if (periodic.isPresent()) {
             JoinPeriod.Range period = graph.period(periodic.get(), worksFor).orElseThrow();
-            return last(period).orElse(period.from());
+            return lastOfPeriod(period).orElse(period.from());
         }
         Instant due = isDue(worksFor) ? worksFor : graph.scheduledFor(roots, worksFor);
         return rounds.flatMap(its -> last(new JoinPeriod.Range(due, its.rule().end(its.opener(), due))))
@@ -149,8 +167,32 @@ public record InstantAxis(PipelineGraph graph, List<Job> roots, Optional<Job> pe
         return new JoinPeriod.Range(from, last.plusSeconds(1));
     }
 
+    /** For a job above that has no periods or rounds itself. */
+    public PeriodAligner alignerOf(JobName above) {
+        return aligners.isEmpty()
+                ? PeriodAligner.NONE
+                : graph.roots(above).stream()
+                        .findFirst()
+                        .map(root -> aligners.get(root.name()))
+                        .orElse(PeriodAligner.NONE);
+    }
+
+    /** An instant that opens a round of the next period is left out. */
+    Optional<Instant> lastOfPeriod(JoinPeriod.Range period) {
+        if (aligners.isEmpty()) {
+            return last(period);
+        }
+        return roots.stream()
+                .flatMap(root ->
+                        of(graph, root, any -> Optional.empty())
+                                .last(alignerOf(root.name()).timesOf(period))
+                                .stream())
+                .filter(period::contains)
+                .max(Comparator.naturalOrder());
+    }
+
     /** Searches from the end, in windows that grow, since a month can have millions of instants. */
-    Optional<Instant> last(JoinPeriod.Range range) {
+    private Optional<Instant> last(JoinPeriod.Range range) {
         if (next(range.from().minusNanos(1)).filter(range::contains).isEmpty()) {
             return Optional.empty();
         }
@@ -175,9 +217,18 @@ public record InstantAxis(PipelineGraph graph, List<Job> roots, Optional<Job> pe
     /** The scheduled instants from that time on, in order. */
     public Stream<Instant> instants(Instant from) {
         return Stream.iterate(
-                        next(from.minusNanos(1)).map(this::instantOf),
-                        Optional::isPresent,
-                        at -> next(at.orElseThrow()).map(this::instantOf))
+                        instantAfter(from.minusNanos(1)), Optional::isPresent, at -> instantAfter(at.orElseThrow()))
                 .map(Optional::orElseThrow);
+    }
+
+    /** A root can still be due in a period after its last instant, for a round of the next period. */
+    private Optional<Instant> instantAfter(Instant after) {
+        return next(after)
+                .map(this::instantOf)
+                .flatMap(at -> at.isAfter(after) || aligners.isEmpty()
+                        ? Optional.of(at)
+                        : graph.period(periodic.orElseThrow(), at)
+                                .flatMap(period -> next(period.until().minusNanos(1)))
+                                .map(this::instantOf));
     }
 }

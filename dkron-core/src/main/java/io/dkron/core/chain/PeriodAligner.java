@@ -5,8 +5,11 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.job.Lineage;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Assigns the instants of a job to the periods of a join below it. If a join by round lies between them, a whole round belongs to
@@ -15,25 +18,26 @@ import java.util.Optional;
  * @param rounds the axis of the join between them; empty if each instant belongs to its own period
  */
 public record PeriodAligner(Optional<InstantAxis> rounds) {
-    private static final PeriodAligner NONE = new PeriodAligner(Optional.empty());
+    static final PeriodAligner NONE = new PeriodAligner(Optional.empty());
 
-    /** @param axis of the job at or below the join by period */
-    static PeriodAligner of(UnitNamer namer, InstantAxis axis, JobName above) {
-        if (axis.roots().size() < 2
-                || axis.periodic()
-                        .filter(join -> !join.definition().parents().contains(above))
-                        .isEmpty()) {
-            return NONE;
+    /** By first job, for those whose every path to this join by period leads through the same rounds. */
+    static Map<JobName, PeriodAligner> byRoot(
+            PipelineGraph graph, Job join, Function<Job, Optional<JobName>> observedOpener) {
+        Map<JobName, Optional<InstantAxis>> paths = new HashMap<>();
+        for (Job entry : entriesOf(graph, join)) {
+            InstantAxis axis = InstantAxis.of(graph, entry, observedOpener);
+            Optional<InstantAxis> path =
+                    Optional.of(axis).filter(own -> own.rounds().isPresent());
+            axis.roots()
+                    .forEach(root -> paths.merge(
+                            root.name(),
+                            path,
+                            (one, other) -> one.filter(
+                                    own -> other.map(InstantAxis::names).equals(Optional.of(own.names())))));
         }
-        PipelineGraph graph = namer.graph();
-        List<InstantAxis> paths = entriesOf(graph, axis.periodic().get()).stream()
-                .filter(entry -> isAtOrBelow(graph, entry, above))
-                .map(namer::axisOf)
-                .toList();
-        return paths.stream().map(InstantAxis::names).distinct().count() == 1
-                ? new PeriodAligner(
-                        Optional.of(paths.get(0)).filter(path -> path.rounds().isPresent()))
-                : NONE;
+        Map<JobName, PeriodAligner> aligners = new HashMap<>();
+        paths.forEach((root, path) -> path.ifPresent(any -> aligners.put(root, new PeriodAligner(path))));
+        return aligners;
     }
 
     /** The parents of this join, and of the joins by period above it, that have no periods themselves. */
@@ -47,16 +51,6 @@ public record PeriodAligner(Optional<InstantAxis> rounds) {
                 .flatMap(each -> parentsOf(graph, each).stream())
                 .filter(parent -> graph.nearestJoinByPeriod(parent).isEmpty())
                 .toList();
-    }
-
-    private static boolean isAtOrBelow(PipelineGraph graph, Job job, JobName above) {
-        return Lineage.reachable(
-                        List.of(job.name()),
-                        name -> graph.jobs()
-                                .apply(name)
-                                .map(each -> each.definition().parents())
-                                .orElse(List.of()))
-                .contains(above);
     }
 
     private static List<Job> parentsOf(PipelineGraph graph, Job job) {
@@ -89,7 +83,8 @@ public record PeriodAligner(Optional<InstantAxis> rounds) {
                 .orElse(bound);
     }
 
-    private Optional<Instant> endOfRound(Instant from) {
+    /** The last instant of the first round that ends at this time or later. */
+    public Optional<Instant> endOfRound(Instant from) {
         return rounds.flatMap(axis -> axis.instants(from).findFirst());
     }
 }

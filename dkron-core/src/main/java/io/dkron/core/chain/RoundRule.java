@@ -83,9 +83,8 @@ public record RoundRule(PipelineGraph graph, List<Job> roots, Duration interval)
                 .flatMap(join -> innerRound(join, observedAbove.apply(join)).stream())
                 .toList();
         Job moved = opener.get();
-        for (int i = 0;
-                i < inner.size();
-                i++) { // bounded, since the inner rounds together can cover the whole interval
+        // The loop is bounded, since the inner rounds together can cover the whole interval.
+        for (int i = 0; i < inner.size(); i++) {
             Job candidate = moved;
             moved = inner.stream()
                     .filter(round -> cutsThrough(candidate, round))

@@ -145,7 +145,7 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
     private WorkUnit ofPeriod(InstantAxis axis, Instant time, ZoneId zone) {
         JoinPeriod period = axis.periodic().orElseThrow().definition().get(JobFields.JOIN_PERIOD);
         JoinPeriod.Range range = period.around(time, zone);
-        return WorkUnit.ofPeriod(period, range, axis.last(range).orElse(range.from()), zone);
+        return WorkUnit.ofPeriod(period, range, axis.lastOfPeriod(range).orElse(range.from()), zone);
     }
 
     /** Whether the job's units are those of its only parent. */
@@ -186,16 +186,12 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
                 : own;
     }
 
-    public PeriodAligner aligner(InstantAxis axis, JobName above) {
-        return PeriodAligner.of(this, axis, above);
-    }
-
     /** The instant by which this work of a job above counts for a period: its own, unless its round ends in a later period. */
     public Instant instantInPeriod(InstantAxis axis, JobName above, WorkUnit unit) {
         return axis.periodic()
-                .filter(any -> unit.span().isEmpty() && !unit.isRequested())
+                .filter(any -> !axis.aligners().isEmpty() && unit.span().isEmpty() && !unit.isRequested())
                 .flatMap(join -> graph.period(join, unit.at()))
-                .map(period -> aligner(axis, above).instantFor(unit.at(), period))
+                .map(period -> axis.alignerOf(above).instantFor(unit.at(), period))
                 .orElse(unit.at());
     }
 

@@ -141,8 +141,9 @@ final class UnitFinder {
             // The units of a job with rounds are at the last instants of those already.
             WorkUnit aligned = theirs.axis.joinsInstants()
                     ? unit
-                    : unit.withSpan(index.namer
-                            .aligner(index.of(job).axis, ancestor.name())
+                    : unit.withSpan(index.of(job)
+                            .axis
+                            .alignerOf(ancestor.name())
                             .timesOf(unit.span().get()));
             return inSpan(theirs, aligned, index.of(job).followsFirstJobs && !UnitNamer.hasOwnZone(ancestor));
         } else if (same.isPresent()) {

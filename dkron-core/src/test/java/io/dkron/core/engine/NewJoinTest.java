@@ -422,4 +422,51 @@ class NewJoinTest {
 
         assertThat(pipeline.repair(2, 2)).containsExactly("extract 03-02", "left 03-02");
     }
+
+    @ParameterizedTest
+    @CsvSource({"week, false", "week, true", "month, false"})
+    void aDayIsRepairedWithItsOwnInputsAfterItsPeriodHasGrown(String period, boolean isExpired) {
+        pipeline.until(2, 1);
+        runs.save("extract", daily(2));
+        runs.save("rates", daily(3));
+        runs.save("join", BOTH + BY_DAY);
+        pipeline.days.failing.addAll(List.of("join 03-02", "join 03-03", "join 03-04"));
+        pipeline.until(4, 12);
+        if (isExpired) {
+            new StoreEditor(pipeline.bench).expireChainRuns();
+        }
+        edit("join", BOTH + ",'join_period':'" + period + "'");
+
+        assertThat(pipeline.repair(2, 4)).containsExactlyInAnyOrder("join 03-02", "join 03-03", "join 03-04");
+        for (int day = 2; day <= 4; day++) {
+            assertThat(pipeline.last("join", day).orElseThrow().inputs())
+                    .isEqualTo(Map.of(
+                            "extract",
+                            pipeline.lastResult("extract", day),
+                            "rates",
+                            pipeline.lastResult("rates", day)));
+        }
+        assertThat(pipeline.repair(2, 4)).isEmpty();
+    }
+
+    @Test
+    void aRepairedInstantDoesNotCompleteTheNewPeriodOfItsFollower() {
+        pipeline.until(3, 1);
+        runs.save("extract", everySixHours(0));
+        runs.save("left", "'parent_job':'extract'");
+        runs.save("publish", "'parent_job':'left'");
+        pipeline.days.failing.add("left 03-02");
+        pipeline.rerun("extract", 2, false);
+        new StoreEditor(pipeline.bench).deleteChainRuns(any -> true);
+        edit("left", "'parent_job':'extract'" + BY_DAY);
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("left 03-02", "publish 03-02");
+        assertThat(pipeline.reader
+                        .verdicts()
+                        .reader()
+                        .of(pipeline.bench.job("publish"), march(2, 18))
+                        .state())
+                .isEqualTo(VerdictState.UNKNOWN);
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+    }
 }

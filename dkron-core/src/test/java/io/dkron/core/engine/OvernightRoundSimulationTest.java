@@ -38,6 +38,8 @@ class OvernightRoundSimulationTest {
         DAY_WITH_THIRD(-1, 1, 3, "", WITH_RIGHT + BY_DAY),
         ROUND_WITH_THIRD(-1, 1, 3, "", WITH_RIGHT),
         ROUND_WITH_THIRD_BETWEEN(-2, 1, 0, "", WITH_RIGHT),
+        ROUND_WITH_EARLY_THIRD(-1, 1, -2, "", WITH_RIGHT),
+        DAY_IN_OTHER_ZONE(-1, 1, 3, "", "'parent_job':'join','timezone':'Europe/Berlin'" + BY_DAY),
         ROUND_WITH_LATE_THIRD(2, 3, 18, "", WITH_RIGHT);
 
         final Map<String, Integer> hours;

@@ -4,6 +4,7 @@ import static io.dkron.core.engine.PipelineBench.daily;
 import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.execution.RunInput;
 import java.time.Duration;
 import java.util.List;
@@ -90,6 +91,7 @@ class OvernightRoundTest {
         assertThat(runsOfLeft())
                 .extracting(VerdictBench.Process::inputs)
                 .containsExactly(Map.of("join", pipeline.lastResult("join", 8)));
+        assertThat(runsOfLeft().get(0).at()).isEqualTo(march(8, 1));
     }
 
     @Test
@@ -99,7 +101,6 @@ class OvernightRoundTest {
         endTheEarlierParentLast(4);
         pipeline.work();
         pipeline.until(6, 0);
-        pipeline.repair(4, 5);
 
         assertThat(runsOfLeft())
                 .extracting(each -> each.day() + " " + each.inputs().get("join"))
@@ -117,5 +118,29 @@ class OvernightRoundTest {
         Stream.of(order.split(" ")).forEach(pipeline.chains::succeed);
 
         assertThat(pipeline.during(() -> {})).containsExactlyInAnyOrder("join 03-04", "left 03-04", "publish 03-04");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ",'join_period':'day'"})
+    void aFollowerInAnotherZoneHasTheInstantAndTheVerdictOfItsNight(String period) {
+        pipeline.days.runs.save("right", "'parent_job':'join'" + period);
+        pipeline.days.runs.save("left", "'parent_job':'right','timezone':'Europe/Berlin'");
+        pipeline.days.failing.add("left 03-05");
+
+        endTheEarlierParentLast(4);
+        pipeline.work();
+        pipeline.until(5, 12);
+
+        assertThat(pipeline.last("left", 5).orElseThrow().at()).isEqualTo(march(5, 1));
+        assertThat(pipeline.reader
+                        .verdicts()
+                        .reader()
+                        .of(pipeline.bench.job("left"), march(5, 1))
+                        .day())
+                .isEqualTo("2026-03-05");
+        assertThat(pipeline.during(() -> pipeline.commands(pipeline.plan(
+                                List.of("extract", "rates", "join", "right", "left"), 5, 5, Caller.SYSTEM))
+                        .forEach(Runnable::run)))
+                .containsExactly("left 03-05");
     }
 }

@@ -15,6 +15,7 @@ import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobParameter;
+import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.ParameterValues;
 import io.dkron.core.json.Json;
@@ -54,27 +55,41 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
 
     /** That of the chain run, unless the job's work has another date or period. Those must not depend on which parent ends last. */
     private Instant instantOf(OpenChainRun chain, JobEntry entry) {
-        Instant at = chain.run().at();
-        Optional<WorkUnit> other = chain.step(entry.name())
-                .flatMap(ChainStep::unit)
-                .filter(unit -> unit.span().filter(span -> !span.contains(at)).isPresent()
-                        || (unit.isDated() && !unit.day().equals(LocalDate.ofInstant(at, unit.zone()))));
-        if (other.isEmpty()) {
+        ChainRun run = chain.run();
+        Instant at = run.at();
+        Optional<WorkUnit> known = chain.step(entry.name()).flatMap(ChainStep::unit);
+        if (known.isEmpty() || known.get().at().equals(at)) {
             return at;
         }
-        WorkUnit unit = other.get();
-        InstantAxis axis = jobs.namer().axisOf(entry.job());
-        if (unit.isPlainDate()) { // a day from before the job became a join
-            return axis.roots().size() > 1 ? unit.at() : at;
-        } else if (axis.periodic().isPresent()) {
-            return jobs.namer().instantInPeriod(entry.job(), chain.run());
+        WorkUnit unit = known.get();
+        if (unit.span().isEmpty()) { // it may be a day from before the job became a join
+            return unit.isDated()
+                            && isOnOtherDate(unit.at(), at, unit)
+                            && jobs.graph().roots(entry.name()).size() > 1
+                    ? unit.at()
+                    : at;
         }
-        boolean hasOtherDate = unit.isDated() && !unit.day().equals(LocalDate.ofInstant(at, unit.zone()));
-        return hasOtherDate
-                        && Duration.between(at, unit.at()).toDays() == 0
+        JoinPeriod.Range span = unit.span().get();
+        InstantAxis axis = jobs.namer().axisOf(entry.job());
+        if (axis.periodic().isPresent()) {
+            return run.unit()
+                    .filter(first -> first.span().isEmpty() && !first.isRequested())
+                    .flatMap(first -> axis.alignerOf(run.root()).endOfRound(first.at()))
+                    .filter(last -> span.contains(last) && (!span.contains(at) || isOnOtherDate(last, at, unit)))
+                    .orElse(at);
+        }
+        // A round within one date has that whole day as its span, which is in the zone of the join.
+        boolean isOvernight = span.contains(at) && span.until().equals(unit.at().plusSeconds(1));
+        return unit.isDated()
                         && axis.rounds().isPresent()
+                        && Duration.between(at, unit.at()).toDays() == 0
+                        && (isOvernight || isOnOtherDate(unit.at(), at, unit))
                 ? unit.at()
                 : at;
+    }
+
+    private static boolean isOnOtherDate(Instant one, Instant other, WorkUnit unit) {
+        return !LocalDate.ofInstant(one, unit.zone()).equals(LocalDate.ofInstant(other, unit.zone()));
     }
 
     /** By the schedule of the first job that is due at this instant, so that consecutive runs cover adjacent times. */

@@ -102,7 +102,7 @@ final class JoinCoordinator {
             OpenChainRun chain, JobEntry job, JoinRule bySteps, Map<JobName, ParentEnd> joined, Instant now) {
         Set<JobName> elsewhere = new HashSet<>(reachedElsewhere(chain, job));
         if (job.definition().isSet(JobFields.JOIN_PERIOD)) {
-            elsewhere.addAll(byPeriod.parentsOfLaterPeriod(chain, job));
+            elsewhere.addAll(keepForLaterPeriod(chain, job));
         }
         JoinRule rule = bySteps.deferring(elsewhere);
         JoinRule.Verdict alone = rule.judge(job.definition().get(JobFields.JOIN), joined);
@@ -124,6 +124,17 @@ final class JoinCoordinator {
         return rounds.flatMap(found -> byRound(job, found))
                 .map(joiner -> joiner.judge(arrival))
                 .orElseGet(() -> new LatestJoiner(jobs, pending, collector).judge(arrival, alone, rounds));
+    }
+
+    /** Returns the parents whose ends in this chain run do not count for its period. */
+    private Set<JobName> keepForLaterPeriod(OpenChainRun chain, JobEntry job) {
+        Set<JobName> later = byPeriod.parentsOfLaterPeriod(chain, job);
+        if (!later.isEmpty() && periods.isAvailable()) {
+            Map<JobName, ParentEnd> ends = inputs.exported(chain, job);
+            ends.keySet().retainAll(later);
+            byPeriod.keepForLaterPeriod(chain, job, ends);
+        }
+        return later;
     }
 
     /** The parents that a failure in another chain run kept from running here, and that have succeeded there since. */
@@ -174,7 +185,7 @@ final class JoinCoordinator {
     /** The record of the period or round in which the job joins this chain run with others. */
     private Optional<PeriodJoin> recordOf(OpenChainRun chain, JobEntry job) {
         if (job.definition().isSet(JobFields.JOIN_PERIOD)) {
-            return byPeriod.find(chain, job);
+            return PeriodJoiner.isOfFormerPeriod(chain, job) ? Optional.empty() : byPeriod.find(chain, job);
         }
         return periods.hasRecords(job.name())
                 ? roundsOf(job, chains.namerOf(chain.run(), job.job()))
@@ -202,6 +213,7 @@ final class JoinCoordinator {
     private Optional<PeriodJoin> firstRecord(OpenChainRun chain, JobEntry job, ChainStep step) {
         if (step.joined().isEmpty()
                 || !periods.isAvailable()
+                || PeriodJoiner.isOfFormerPeriod(chain, job)
                 || step.unit()
                         .filter(unit -> unit.span().isPresent() && unit.hasDefaults())
                         .isEmpty()) {

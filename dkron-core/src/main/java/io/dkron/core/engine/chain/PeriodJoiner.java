@@ -3,6 +3,7 @@ package io.dkron.core.engine.chain;
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.InstantAxis;
 import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.PeriodJoin;
@@ -54,8 +55,7 @@ record PeriodJoiner(
 
     /** The times of a first job that belong to the job's period. */
     private JoinPeriod.Range timesOf(JobName root, JobEntry job, JoinPeriod.Range period) {
-        UnitNamer namer = jobs.namer();
-        return namer.aligner(namer.axisOf(job.job()), root).timesOf(period);
+        return jobs.namer().axisOf(job.job()).alignerOf(root).timesOf(period);
     }
 
     private PipelineGraph graphOf(OpenChainRun chain, JobEntry job) {
@@ -84,6 +84,7 @@ record PeriodJoiner(
     Set<JobName> parentsOfLaterPeriod(OpenChainRun chain, JobEntry job) {
         return job.definition().parents().stream()
                 .filter(parent -> chain.step(parent)
+                        .filter(step -> step.state().ended())
                         .flatMap(ChainStep::unit)
                         .filter(WorkUnit::isOvernightRound)
                         .filter(round -> rangeOf(chain, job)
@@ -91,6 +92,26 @@ record PeriodJoiner(
                                 .isPresent())
                         .isPresent())
                 .collect(Collectors.toSet());
+    }
+
+    /** Stores the ends of those parents for the period that they belong to. */
+    void keepForLaterPeriod(OpenChainRun chain, JobEntry job, Map<JobName, ParentEnd> ends) {
+        ends.forEach((name, end) -> jobs.find(name)
+                .flatMap(parent -> recordFor(job, parent.job(), chains.unitOf(chain, parent), jobs.namer()))
+                .ifPresent(join -> periods.put(collector.withOwn(job, join, Map.of(name, end)))));
+    }
+
+    /** Whether the step's work is a period of another length, from before an edit of {@code join_period}. */
+    static boolean isOfFormerPeriod(OpenChainRun chain, JobEntry job) {
+        JoinPeriod period = job.definition().get(JobFields.JOIN_PERIOD);
+        return period != JoinPeriod.NONE
+                && chain.step(job.name())
+                        .flatMap(ChainStep::unit)
+                        .filter(unit -> unit.span()
+                                .filter(span ->
+                                        !period.around(span.from(), unit.zone()).equals(span))
+                                .isPresent())
+                        .isPresent();
     }
 
     /** Empty unless the parent's unit is the last of the period. */
@@ -208,12 +229,15 @@ record PeriodJoiner(
 
     /** A trial by hand ahead of the schedule must not take the place of the scheduled runs, whose data may be newer. */
     private PeriodJoin withoutEarlyRuns(JoinArrival arrival, PeriodJoin join) {
+        InstantAxis axis = jobs.namer().axisOf(arrival.job().job());
         Map<JobName, ParentEnd> ends = new TreeMap<>(join.ends());
         ends.keySet()
                 .removeIf(parent -> !arrival.own().containsKey(parent)
                         && jobs.graph().roots(parent).stream()
                                 .anyMatch(root -> jobs.graph()
-                                        .isStillDue(root.name(), timesOf(root.name(), arrival.job(), join.range()))));
+                                        .isStillDue(
+                                                root.name(),
+                                                axis.alignerOf(root.name()).timesOf(join.range()))));
         return PeriodJoin.empty(arrival.job().job(), join.range(), join.date())
                 .withEnds(ends)
                 .withDeadline(join.joined() ? deadline(arrival, join.range()) : join.deadline());
