@@ -60,13 +60,18 @@ public record InstantAxis(
         return new InstantAxis(graph, roots, periodic, rounds, Map.of());
     }
 
-    /** A join of fewer roots cannot tell where the others belong. */
+    /** A join of fewer roots cannot tell where the others belong, so it counts only if no wider one will ever observe an order. */
     private static Optional<JobName> observedByWidest(
             PipelineGraph graph, List<Job> joins, Function<Job, Optional<JobName>> observedOpener) {
+        int widest = joins.stream()
+                .filter(join -> joinsIndependentParents(graph, join))
+                .mapToInt(join -> graph.roots(join.name()).size())
+                .max()
+                .orElse(0);
         return joins.stream()
-                .filter(join -> observedOpener.apply(join).isPresent())
-                .max(Comparator.comparingInt(join -> graph.roots(join.name()).size()))
-                .flatMap(observedOpener);
+                .filter(join -> graph.roots(join.name()).size() >= widest)
+                .flatMap(join -> observedOpener.apply(join).stream())
+                .findFirst();
     }
 
     private static boolean joinsIndependentParents(PipelineGraph graph, Job join) {

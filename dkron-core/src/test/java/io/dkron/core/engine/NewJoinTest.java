@@ -469,4 +469,31 @@ class NewJoinTest {
                 .isEqualTo(VerdictState.UNKNOWN);
         assertThat(pipeline.repair(2, 2)).isEmpty();
     }
+
+    @Test
+    void aWeekAndADayFromBeforeItDoNotShareTheirInputs() {
+        pipeline.until(5, 1);
+        runs.save("extract", daily(2));
+        runs.save("rates", daily(3));
+        runs.save("join", BOTH + BY_DAY);
+        pipeline.days.failing.add("extract 03-05");
+        pipeline.until(5, 12);
+        edit("join", BOTH + ",'join_period':'week'");
+        pipeline.until(7, 12);
+        pipeline.outageUntil(9, 0);
+        pipeline.rerun("extract", 8, false);
+        pipeline.rerun("rates", 8, false);
+        pipeline.repair(5, 5);
+        pipeline.repair(5, 5);
+
+        assertThat(pipeline.processes)
+                .filteredOn(each -> each.job().equals("join"))
+                .extracting(each -> each.day() + " "
+                        + each.inputs().values().stream()
+                                .map(number -> pipeline.processes
+                                        .get(Integer.parseInt(number))
+                                        .day())
+                                .toList())
+                .containsExactly("03-08 [03-08, 03-08]", "03-05 [03-05, 03-05]");
+    }
 }

@@ -83,6 +83,7 @@ class OvernightRoundTest {
     @Test
     void aWeekEndsWithTheNightBeforeItsSunday() {
         pipeline.days.runs.save("left", "'parent_job':'join','join_period':'week'");
+        pipeline.days.runs.save("right", "'parent_job':'left','timezone':'Asia/Tokyo'");
 
         endTheEarlierParentLast(7); // a Saturday
         endTheEarlierParentLast(8);
@@ -92,6 +93,7 @@ class OvernightRoundTest {
                 .extracting(VerdictBench.Process::inputs)
                 .containsExactly(Map.of("join", pipeline.lastResult("join", 8)));
         assertThat(runsOfLeft().get(0).at()).isEqualTo(march(8, 1));
+        assertThat(pipeline.last("right", 8).orElseThrow().at()).isEqualTo(march(8, 1));
     }
 
     @Test
@@ -142,5 +144,20 @@ class OvernightRoundTest {
                                 List.of("extract", "rates", "join", "right", "left"), 5, 5, Caller.SYSTEM))
                         .forEach(Runnable::run)))
                 .containsExactly("left 03-05");
+    }
+
+    @Test
+    void aJoinThatIsAddedBelowTheRoundHasTheOrderOfItsOwnParents() {
+        pipeline.days.runs.save("right", daily(22));
+        pipeline.days.runs.save("left", "'needs':[{'job':'join'},{'job':'right'}]");
+        pipeline.until(5, 12);
+
+        assertThat(runsOfLeft())
+                .extracting(each -> each.day() + " " + each.inputs().get("right"))
+                .containsExactly(
+                        "03-04 " + pipeline.lastResult("right", 3), "03-05 " + pipeline.lastResult("right", 4));
+        assertThat(pipeline.plan(List.of("extract", "rates", "right", "join", "left"), 4, 5, Caller.SYSTEM)
+                        .startedJobs())
+                .isEmpty();
     }
 }

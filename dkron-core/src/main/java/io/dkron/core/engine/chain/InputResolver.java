@@ -22,6 +22,7 @@ import io.dkron.core.json.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZoneId;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +65,7 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
         WorkUnit unit = known.get();
         if (unit.span().isEmpty()) { // it may be a day from before the job became a join
             return unit.isDated()
-                            && isOnOtherDate(unit.at(), at, unit)
+                            && isOnOtherDate(unit.at(), at, unit.zone())
                             && jobs.graph().roots(entry.name()).size() > 1
                     ? unit.at()
                     : at;
@@ -72,10 +73,14 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
         JoinPeriod.Range span = unit.span().get();
         InstantAxis axis = jobs.namer().axisOf(entry.job());
         if (axis.periodic().isPresent()) {
+            ZoneId periodZone = jobs.graph().periodZone(axis.periodic().get()).orElseThrow();
             return run.unit()
                     .filter(first -> first.span().isEmpty() && !first.isRequested())
                     .flatMap(first -> axis.alignerOf(run.root()).endOfRound(first.at()))
-                    .filter(last -> span.contains(last) && (!span.contains(at) || isOnOtherDate(last, at, unit)))
+                    .filter(last -> span.contains(last)
+                            && (!span.contains(at)
+                                    || isOnOtherDate(last, at, unit.zone())
+                                    || isOnOtherDate(last, at, periodZone)))
                     .orElse(at);
         }
         // A round within one date has that whole day as its span, which is in the zone of the join.
@@ -83,13 +88,13 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
         return unit.isDated()
                         && axis.rounds().isPresent()
                         && Duration.between(at, unit.at()).toDays() == 0
-                        && (isOvernight || isOnOtherDate(unit.at(), at, unit))
+                        && (isOvernight || isOnOtherDate(unit.at(), at, unit.zone()))
                 ? unit.at()
                 : at;
     }
 
-    private static boolean isOnOtherDate(Instant one, Instant other, WorkUnit unit) {
-        return !LocalDate.ofInstant(one, unit.zone()).equals(LocalDate.ofInstant(other, unit.zone()));
+    private static boolean isOnOtherDate(Instant one, Instant other, ZoneId zone) {
+        return !LocalDate.ofInstant(one, zone).equals(LocalDate.ofInstant(other, zone));
     }
 
     /** By the schedule of the first job that is due at this instant, so that consecutive runs cover adjacent times. */

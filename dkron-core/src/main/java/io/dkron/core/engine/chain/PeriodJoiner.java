@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Joins the runs of a job's parents by its {@code join_period}. */
 record PeriodJoiner(
@@ -101,16 +102,17 @@ record PeriodJoiner(
                 .ifPresent(join -> periods.put(collector.withOwn(job, join, Map.of(name, end)))));
     }
 
-    /** Whether the step's work is a period of another length, from before an edit of {@code join_period}. */
+    /** Whether the step's work is a day or period of another length, from before an edit of {@code join_period}. */
     static boolean isOfFormerPeriod(OpenChainRun chain, JobEntry job) {
         JoinPeriod period = job.definition().get(JobFields.JOIN_PERIOD);
         return period != JoinPeriod.NONE
                 && chain.step(job.name())
                         .flatMap(ChainStep::unit)
-                        .filter(unit -> unit.span()
-                                .filter(span ->
-                                        !period.around(span.from(), unit.zone()).equals(span))
-                                .isPresent())
+                        .filter(unit -> (unit.isPlainDate() && period != JoinPeriod.DAY)
+                                || unit.span()
+                                        .filter(span -> !period.around(span.from(), unit.zone())
+                                                .equals(span))
+                                        .isPresent())
                         .isPresent();
     }
 
@@ -138,7 +140,9 @@ record PeriodJoiner(
         PeriodJoin before = stored.orElseGet(() -> empty.withDeadline(deadline(arrival, range)));
         if (!completes(arrival.chain(), arrival.job(), range)) {
             periods.put(before); // so that it is missed if the last instant never ends
-            boolean mayStart = before.joined() ? succeeded(arrival) : starter.isHandedOver(arrival, before);
+            // A step for an earlier day would get its own date with the period's results.
+            boolean mayStart = !isOfFormerPeriod(arrival.chain(), arrival.job())
+                    && (before.joined() ? succeeded(arrival) : starter.isHandedOver(arrival, before));
             return mayStart && isLastRerun(arrival, timesOf(run.root(), arrival.job(), range))
                     ? start(arrival, JoinStarter.byStoredEnds(arrival, before), before)
                     : new JoinDecision(StepState.DEFERRED, StepReason.of(StepReason.LATER_INSTANT));
@@ -148,7 +152,8 @@ record PeriodJoiner(
                 before,
                 end -> end.at().filter(range::contains).isPresent()
                         || (!empty.date().isEmpty() && arrival.joined().containsValue(end)));
-        PeriodJoin after = isFiring(run) ? withoutEarlyRuns(arrival, added) : added;
+        PeriodJoin kept = withoutEarlierInstants(arrival, before, added);
+        PeriodJoin after = isFiring(run) ? withoutEarlyRuns(arrival, kept) : kept;
         periods.put(after);
         return after.joined() && !run.isRerun()
                 ? JoinStarter.alreadyJoined()
@@ -156,6 +161,20 @@ record PeriodJoiner(
                         arrival,
                         arrival.verdict(arrival.rule().borrowing(after.ends().keySet()), after),
                         after);
+    }
+
+    /** Of the ends that are taken over from a shorter period, only those of a parent's last instant count. */
+    private PeriodJoin withoutEarlierInstants(JoinArrival arrival, PeriodJoin before, PeriodJoin added) {
+        PipelineGraph graph = graphOf(arrival.chain(), arrival.job());
+        Map<JobName, ParentEnd> ends = new TreeMap<>(added.ends());
+        ends.entrySet()
+                .removeIf(end -> Stream.of(before.ends(), arrival.own(), arrival.joined())
+                                .noneMatch(known -> known.containsKey(end.getKey()))
+                        && end.getValue()
+                                .at()
+                                .filter(at -> !graph.completes(end.getKey(), at, added.range()))
+                                .isPresent());
+        return added.withEnds(ends);
     }
 
     private JoinDecision start(JoinArrival arrival, JoinRule.Verdict verdict, PeriodJoin join) {
