@@ -470,13 +470,14 @@ class NewJoinTest {
         assertThat(pipeline.repair(2, 2)).isEmpty();
     }
 
-    @Test
-    void aWeekAndADayFromBeforeItDoNotShareTheirInputs() {
+    @ParameterizedTest
+    @ValueSource(strings = {"extract", "rates", "extract rates"})
+    void aWeekAndADayFromBeforeItDoNotShareTheirInputs(String failed) {
         pipeline.until(5, 1);
         runs.save("extract", daily(2));
         runs.save("rates", daily(3));
         runs.save("join", BOTH + BY_DAY);
-        pipeline.days.failing.add("extract 03-05");
+        Stream.of(failed.split(" ")).forEach(job -> pipeline.days.failing.add(job + " 03-05"));
         pipeline.until(5, 12);
         edit("join", BOTH + ",'join_period':'week'");
         pipeline.until(7, 12);

@@ -68,6 +68,7 @@ record PeriodJoiner(
         ChainRun run = chain.run();
         return graphOf(chain, job).completes(run.root(), run.at(), timesOf(run.root(), job, range))
                 || (run.isRerun()
+                        && !isOfFormerPeriod(chain, job)
                         && chains.unitOf(chain, job).at().equals(run.at())
                         && !run.at().equals(range.from()));
     }
