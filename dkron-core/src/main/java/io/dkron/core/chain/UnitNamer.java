@@ -186,6 +186,11 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
                 : own;
     }
 
+    /** For each first job, how its instants fall into the job's periods. */
+    public Function<JobName, PeriodAligner> alignersOf(Job job) {
+        return axisOf(job)::alignerOf;
+    }
+
     /** The instant by which this work of a job above counts for a period: its own, unless its round ends in a later period. */
     public Instant instantInPeriod(InstantAxis axis, JobName above, WorkUnit unit) {
         return axis.periodic()

@@ -2,31 +2,24 @@ package io.dkron.core.engine.chain;
 
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
-import io.dkron.core.chain.InstantAxis;
 import io.dkron.core.chain.ParentEnd;
-import io.dkron.core.chain.PipelineGraph;
+import io.dkron.core.chain.StepInstantRule;
 import io.dkron.core.engine.run.ChainTimeoutEnforcer;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.execution.ChainContext;
 import io.dkron.core.execution.RunInput;
-import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobParameter;
-import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.ParameterValues;
 import io.dkron.core.json.Json;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneId;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,12 +32,17 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
     /** Without the results of its parents. */
     RunInput inputOf(OpenChainRun chain, JobEntry entry) {
         ChainRun run = chain.run();
-        Instant at = instantOf(chain, entry);
+        StepInstantRule instants = new StepInstantRule(jobs.namer());
+        Instant at = chain.step(entry.name())
+                .flatMap(ChainStep::unit)
+                .map(unit -> instants.instantOf(entry.job(), unit, run))
+                .orElse(run.at());
         RunInput input = RunInput.NONE
                 .withAt(at)
                 .withChain(run.id())
                 .withContext(ChainContext.NONE
-                        .withPrevious(at.equals(run.at()) ? run.origin().previous() : instantBefore(entry, at))
+                        .withPrevious(
+                                at.equals(run.at()) ? run.origin().previous() : instants.instantBefore(entry.job(), at))
                         .withDeadline(run.timedFrom()
                                 .flatMap(began -> ChainTimeoutEnforcer.deadline(entry.definition(), began))))
                 .withParams(
@@ -52,58 +50,6 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
                                 ? run.origin().params()
                                 : inherited(chain, entry.name(), List.of(entry.name())));
         return run.backfill().map(input::withBackfill).orElseGet(() -> input.withRerun(run.isRerun()));
-    }
-
-    /** That of the chain run, unless the job's work has another date or period. Those must not depend on which parent ends last. */
-    private Instant instantOf(OpenChainRun chain, JobEntry entry) {
-        ChainRun run = chain.run();
-        Instant at = run.at();
-        Optional<WorkUnit> known = chain.step(entry.name()).flatMap(ChainStep::unit);
-        if (known.isEmpty() || known.get().at().equals(at)) {
-            return at;
-        }
-        WorkUnit unit = known.get();
-        if (unit.span().isEmpty()) { // it may be a day from before the job became a join
-            return unit.isDated()
-                            && isOnOtherDate(unit.at(), at, unit.zone())
-                            && jobs.graph().roots(entry.name()).size() > 1
-                    ? unit.at()
-                    : at;
-        }
-        JoinPeriod.Range span = unit.span().get();
-        InstantAxis axis = jobs.namer().axisOf(entry.job());
-        if (axis.periodic().isPresent()) {
-            ZoneId periodZone = jobs.graph().periodZone(axis.periodic().get()).orElseThrow();
-            return run.unit()
-                    .filter(first -> first.span().isEmpty() && !first.isRequested())
-                    .flatMap(first -> axis.alignerOf(run.root()).endOfRound(first.at()))
-                    .filter(last -> span.contains(last)
-                            && (!span.contains(at)
-                                    || isOnOtherDate(last, at, unit.zone())
-                                    || isOnOtherDate(last, at, periodZone)))
-                    .orElse(at);
-        }
-        // A round within one date has that whole day as its span, which is in the zone of the join.
-        boolean isOvernight = span.contains(at) && span.until().equals(unit.at().plusSeconds(1));
-        return unit.isDated()
-                        && axis.rounds().isPresent()
-                        && Duration.between(at, unit.at()).toDays() == 0
-                        && (isOvernight || isOnOtherDate(unit.at(), at, unit.zone()))
-                ? unit.at()
-                : at;
-    }
-
-    private static boolean isOnOtherDate(Instant one, Instant other, ZoneId zone) {
-        return !LocalDate.ofInstant(one, zone).equals(LocalDate.ofInstant(other, zone));
-    }
-
-    /** By the schedule of the first job that is due at this instant, so that consecutive runs cover adjacent times. */
-    private Optional<Instant> instantBefore(JobEntry entry, Instant at) {
-        PipelineGraph graph = jobs.graph();
-        return graph.roots(entry.name()).stream()
-                .filter(root -> graph.next(root, at.minusNanos(1)).equals(Optional.of(at)))
-                .findFirst()
-                .flatMap(root -> graph.previous(root.name(), at));
     }
 
     /** The ends that the job's parents have in the chain run, as another chain run needs them. */

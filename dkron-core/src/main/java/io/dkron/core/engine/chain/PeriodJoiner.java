@@ -3,9 +3,9 @@ package io.dkron.core.engine.chain;
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
-import io.dkron.core.chain.InstantAxis;
 import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.ParentEnd;
+import io.dkron.core.chain.PeriodAligner;
 import io.dkron.core.chain.PeriodJoin;
 import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.chain.StepReason;
@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -56,7 +57,7 @@ record PeriodJoiner(
 
     /** The times of a first job that belong to the job's period. */
     private JoinPeriod.Range timesOf(JobName root, JobEntry job, JoinPeriod.Range period) {
-        return jobs.namer().axisOf(job.job()).alignerOf(root).timesOf(period);
+        return jobs.namer().alignersOf(job.job()).apply(root).timesOf(period);
     }
 
     private PipelineGraph graphOf(OpenChainRun chain, JobEntry job) {
@@ -249,7 +250,8 @@ record PeriodJoiner(
 
     /** A trial by hand ahead of the schedule must not take the place of the scheduled runs, whose data may be newer. */
     private PeriodJoin withoutEarlyRuns(JoinArrival arrival, PeriodJoin join) {
-        InstantAxis axis = jobs.namer().axisOf(arrival.job().job());
+        Function<JobName, PeriodAligner> aligners =
+                jobs.namer().alignersOf(arrival.job().job());
         Map<JobName, ParentEnd> ends = new TreeMap<>(join.ends());
         ends.keySet()
                 .removeIf(parent -> !arrival.own().containsKey(parent)
@@ -257,7 +259,7 @@ record PeriodJoiner(
                                 .anyMatch(root -> jobs.graph()
                                         .isStillDue(
                                                 root.name(),
-                                                axis.alignerOf(root.name()).timesOf(join.range()))));
+                                                aligners.apply(root.name()).timesOf(join.range()))));
         return PeriodJoin.empty(arrival.job().job(), join.range(), join.date())
                 .withEnds(ends)
                 .withDeadline(join.joined() ? deadline(arrival, join.range()) : join.deadline());
