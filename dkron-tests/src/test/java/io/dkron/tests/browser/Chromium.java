@@ -3,12 +3,14 @@ package io.dkron.tests.browser;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.PlaywrightException;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import io.dkron.tests.support.Namespaces;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -31,7 +33,7 @@ final class Chromium {
         if (browser == null) {
             Namespaces.impossible(); // the first trial gives this machine an address, which would abort requests
             PlaywrightAssertions.setDefaultAssertionTimeout(GIVE_UP_MS);
-            Playwright playwright = Playwright.create();
+            Playwright playwright = startDriver();
             browser = playwright
                     .chromium()
                     .launch(new BrowserType.LaunchOptions()
@@ -48,6 +50,23 @@ final class Chromium {
                                     "--disable-sync")));
         }
         return browser;
+    }
+
+    /**
+     * Playwright unpacks its driver and runs it at once. A process that another test starts meanwhile holds the file open for writing
+     * until its own program is loaded, and Linux refuses to run the driver for that long.
+     */
+    private static Playwright startDriver() {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(GIVE_UP_MS);
+        while (true) {
+            try {
+                return Playwright.create();
+            } catch (PlaywrightException e) {
+                if (!String.valueOf(e.getCause()).contains("Text file busy") || System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private static Path executable() {
