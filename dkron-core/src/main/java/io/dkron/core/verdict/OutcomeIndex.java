@@ -256,6 +256,17 @@ final class OutcomeIndex {
                 : WorkUnit.of(at, unit.zone(), unit.isDated()).withVariant(unit.variant());
     }
 
+    /** Whether a chain run stored it before the order of a round above was known, and belongs to the next period by that order. */
+    boolean isForLaterPeriod(JobOutcomes own, OutcomeRecord decision) {
+        return !own.axis.aligners().isEmpty()
+                && decision.unit().span().stream()
+                        .anyMatch(period -> own.axis.roots().stream()
+                                .flatMap(root -> of(root).unitOfChain(decision.chain()).stream()
+                                        .filter(first -> period.contains(first.at()))
+                                        .map(first -> namer.instantInPeriod(own.axis, root.name(), first)))
+                                .anyMatch(at -> !period.contains(at)));
+    }
+
     /** The record of that date from before the job became a join. Under another name, a repair would never complete it. */
     private static Optional<JobOutcomes.UnitRecords> beforeJoining(JobOutcomes own, WorkUnit unit) {
         return unit.isPlainDate()

@@ -274,6 +274,7 @@ public final class VerdictReader {
                     index::chainRun,
                     () -> followersRanWithout(job, unit),
                     () -> joinEdits.isCutOff(job, unit),
+                    decision -> index.isForLaterPeriod(own, decision),
                     own.horizon,
                     own.horizonAbove,
                     index.restored());

@@ -32,6 +32,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
      * @param chains a chain run by its id, if it is kept
      * @param followersRanWithout whether a follower has done that work before it followed the job
      * @param cutOffByJoin see {@link JoinEditRule}
+     * @param isForLaterPeriod see {@link OutcomeIndex#isForLaterPeriod}
      * @param horizon see {@link OutcomeEntry.Horizon}
      * @param horizonAbove the highest of the jobs above
      * @param restored the store's last restore or accepted rollback
@@ -46,6 +47,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
             Function<String, Optional<ChainRun>> chains,
             BooleanSupplier followersRanWithout,
             BooleanSupplier cutOffByJoin,
+            Predicate<OutcomeRecord> isForLaterPeriod,
             long horizon,
             long horizonAbove,
             Optional<Instant> restored) {}
@@ -239,6 +241,8 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
             case NOT_NEEDED -> withoutNeededParent();
             case UNKNOWN, MET ->
                 own.decision()
+                        .filter(decision -> fulfilment == ParentVerdicts.Fulfilment.MET
+                                || !facts.isForLaterPeriod().test(decision))
                         // Its branch may have been untaken, by a run that is forgotten.
                         .filter(any -> fulfilment == ParentVerdicts.Fulfilment.MET
                                 || Nanos.instant(facts.horizonAbove())

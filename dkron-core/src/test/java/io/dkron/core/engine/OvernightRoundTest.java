@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.verdict.VerdictReader;
+import io.dkron.core.verdict.VerdictState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +109,32 @@ class OvernightRoundTest {
         assertThat(runsOfLeft())
                 .extracting(each -> each.day() + " " + each.inputs().get("join"))
                 .containsExactly("03-04 " + pipeline.lastResult("join", 4), "03-05 " + pipeline.lastResult("join", 5));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theFirstNightLeavesNoUndoneWorkOnTheDayBefore(boolean fails) {
+        VerdictBench first = new VerdictBench();
+        first.until(2, 12);
+        first.days.runs.save("extract", daily(23));
+        first.days.runs.save("rates", daily(1));
+        first.days.runs.save("join", "'needs':[{'job':'extract'},{'job':'rates'}]");
+        first.days.runs.save("left", "'parent_job':'join','join_period':'day'");
+        first.days.runs.save("right", "'parent_job':'left'");
+        if (fails) {
+            first.days.failing.add("extract 03-02");
+        }
+        first.until(4, 12);
+
+        assertThat(List.of("join", "left", "right")).allSatisfy(job -> {
+            VerdictReader verdicts = first.reader.verdicts().reader();
+            assertThat(verdicts.units(first.bench.job(job), march(2, 0), march(4, 12), 10))
+                    .extracting(unit -> verdicts.of(first.bench.job(job), unit).state())
+                    .containsExactly(
+                            VerdictState.UNKNOWN,
+                            fails ? VerdictState.NOT_REACHED : VerdictState.SUCCESS,
+                            VerdictState.SUCCESS);
+        });
     }
 
     @ParameterizedTest
