@@ -129,6 +129,14 @@ public record WorkUnit(String name, Instant at, ZoneId zone, Optional<JoinPeriod
         return isDated() && span.isEmpty();
     }
 
+    /** Whether it is a day, round or period of another length, as a job has from before an edit of its {@code join_period}. */
+    public boolean differsFrom(JoinPeriod period) {
+        return period != JoinPeriod.NONE
+                && ((isPlainDate() && period != JoinPeriod.DAY)
+                        || span.filter(own -> !period.around(own.from(), zone).equals(own))
+                                .isPresent());
+    }
+
     /** Whether it is a round of less than a day that has two dates. It is named by the later one. */
     public boolean isOvernightRound() {
         return isDated()

@@ -112,6 +112,28 @@ class OvernightRoundTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"extract rates", "rates extract"})
+    void aJoinBelowKeepsTheResultOfTheRoundIfItGetsAPeriod(String order) {
+        String needs = "'needs':[{'job':'join'},{'job':'right'}]";
+        pipeline.days.runs.save("right", daily(3));
+        pipeline.days.runs.save("left", needs);
+        pipeline.until(4, 22);
+        pipeline.bench.pass(Duration.between(pipeline.bench.now, march(4, 23)));
+        pipeline.bench.pass(Duration.ofHours(2));
+        Stream.of(order.split(" ")).forEach(pipeline.chains::succeed);
+        pipeline.work();
+
+        pipeline.days.runs.save("left", needs + ",'join_period':'day'");
+        pipeline.until(5, 12);
+
+        assertThat(runsOfLeft())
+                .filteredOn(each -> each.day().equals("03-05"))
+                .extracting(VerdictBench.Process::inputs)
+                .containsExactly(
+                        Map.of("join", pipeline.lastResult("join", 5), "right", pipeline.lastResult("right", 5)));
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theFirstNightLeavesNoUndoneWorkOnTheDayBefore(boolean fails) {
         VerdictBench first = new VerdictBench();

@@ -27,7 +27,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Joins the runs of a job's parents by its {@code join_period}. */
 record PeriodJoiner(
@@ -55,9 +54,9 @@ record PeriodJoiner(
                                 chains.unitOf(chain, job).zone()));
     }
 
-    /** The times of a first job that belong to the job's period. */
-    private JoinPeriod.Range timesOf(JobName root, JobEntry job, JoinPeriod.Range period) {
-        return jobs.namer().alignersOf(job.job()).apply(root).timesOf(period);
+    /** The times of a job above that belong to the job's period. */
+    private JoinPeriod.Range timesOf(JobName above, JobEntry job, JoinPeriod.Range period) {
+        return jobs.namer().alignersOf(job.job()).apply(above).timesOf(period);
     }
 
     private PipelineGraph graphOf(OpenChainRun chain, JobEntry job) {
@@ -106,16 +105,10 @@ record PeriodJoiner(
 
     /** Whether the step's work is a day or period of another length, from before an edit of {@code join_period}. */
     static boolean isOfFormerPeriod(OpenChainRun chain, JobEntry job) {
-        JoinPeriod period = job.definition().get(JobFields.JOIN_PERIOD);
-        return period != JoinPeriod.NONE
-                && chain.step(job.name())
-                        .flatMap(ChainStep::unit)
-                        .filter(unit -> (unit.isPlainDate() && period != JoinPeriod.DAY)
-                                || unit.span()
-                                        .filter(span -> !period.around(span.from(), unit.zone())
-                                                .equals(span))
-                                        .isPresent())
-                        .isPresent();
+        return chain.step(job.name())
+                .flatMap(ChainStep::unit)
+                .filter(unit -> unit.differsFrom(job.definition().get(JobFields.JOIN_PERIOD)))
+                .isPresent();
     }
 
     /** Empty unless the parent's unit is the last of the period. */
@@ -152,10 +145,9 @@ record PeriodJoiner(
         PeriodJoin added = collector.add(
                 arrival,
                 before,
-                end -> end.at().filter(range::contains).isPresent()
+                (parent, end) -> countsFor(arrival, range, parent, end)
                         || (!empty.date().isEmpty() && arrival.joined().containsValue(end)));
-        PeriodJoin kept = withoutEarlierInstants(arrival, before, added);
-        PeriodJoin after = isFiring(run) ? withoutEarlyRuns(arrival, kept) : kept;
+        PeriodJoin after = isFiring(run) ? withoutEarlyRuns(arrival, added) : added;
         periods.put(after);
         return after.joined() && !run.isRerun()
                 ? JoinStarter.alreadyJoined()
@@ -165,18 +157,14 @@ record PeriodJoiner(
                         after);
     }
 
-    /** Of the ends that are taken over from a shorter period, only those of a parent's last instant count. */
-    private PeriodJoin withoutEarlierInstants(JoinArrival arrival, PeriodJoin before, PeriodJoin added) {
-        PipelineGraph graph = graphOf(arrival.chain(), arrival.job());
-        Map<JobName, ParentEnd> ends = new TreeMap<>(added.ends());
-        ends.entrySet()
-                .removeIf(end -> Stream.of(before.ends(), arrival.own(), arrival.joined())
-                                .noneMatch(known -> known.containsKey(end.getKey()))
-                        && end.getValue()
-                                .at()
-                                .filter(at -> !graph.completes(end.getKey(), at, added.range()))
-                                .isPresent());
-        return added.withEnds(ends);
+    /** Of the ends that are taken over from a round or a shorter period, only that of a parent's last instant counts. */
+    private boolean countsFor(JoinArrival arrival, JoinPeriod.Range period, JobName parent, ParentEnd end) {
+        JoinPeriod.Range times = timesOf(parent, arrival.job(), period);
+        return end.at()
+                .filter(times::contains)
+                .filter(at -> arrival.joined().containsKey(parent)
+                        || graphOf(arrival.chain(), arrival.job()).completes(parent, at, times))
+                .isPresent();
     }
 
     private JoinDecision start(JoinArrival arrival, JoinRule.Verdict verdict, PeriodJoin join) {

@@ -41,7 +41,7 @@ record RoundJoiner(
         PeriodJoin after = collector.add(
                 arrival,
                 before,
-                end -> arrival.joined().containsValue(end)
+                (parent, end) -> arrival.joined().containsValue(end)
                         || end.at()
                                 .map(its -> rounds.end(opener, its).equals(range.until()))
                                 .orElseGet(() -> range.until().isAfter(arrival.now())));
