@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * @param resumes oldest instant first
  * @param follows the verdicts whose jobs run after these starts, even if they have succeeded before
- * @param conditional those of {@code follows} that run only if a {@code when} holds, or a join of the newest runs starts
+ * @param conditional those of {@code follows} that a {@code when} may leave out, or that are at or below a join that may not start
  */
 public record RepairPlan(
         List<Resume> resumes, List<Range> backfills, List<Verdict> follows, Set<Verdict> conditional, List<Left> left) {

@@ -6,6 +6,7 @@ import io.dkron.core.chain.BranchRule;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -178,6 +179,7 @@ public final class RepairPlanner {
             follows.add(verdict);
             if (BranchRule.appliesTo(job.definition())
                     || joinsNewestRuns(job, verdict)
+                    || mayNeedOwnChainRun(job, verdict, parents)
                     || parents.all().anyMatch(conditional::contains)) {
                 conditional.add(verdict);
             }
@@ -196,6 +198,17 @@ public final class RepairPlanner {
     private boolean joinsNewestRuns(Job job, Verdict verdict) {
         return verdicts.index().of(job).axis.joinsNewestRuns(job)
                 && !verdict.unit().isPlainDate();
+    }
+
+    /** A chain run has one step for each job, and starts a join by period only for that step's period, by today's setting. */
+    private boolean mayNeedOwnChainRun(Job job, Verdict verdict, ParentVerdicts parents) {
+        return job.definition().isSet(JobFields.JOIN_PERIOD)
+                && (verdict.unit().differsFrom(job.definition().get(JobFields.JOIN_PERIOD))
+                        || parents.all()
+                                .filter(reached::contains)
+                                .flatMap(verdicts::firstJobs)
+                                .map(first -> verdicts.below(job, verdicts.jobOf(first), first.unit()))
+                                .anyMatch(step -> !step.unit().equals(verdict.unit())));
     }
 
     private boolean mayHaveSucceeded(Verdict unknown) {

@@ -497,4 +497,25 @@ class NewJoinTest {
                                 .toList())
                 .containsExactly("03-08 [03-08, 03-08]", "03-05 [03-05, 03-05]");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRepairedDayOutdatesItsWeekAlsoIfItIsFromBeforeThatPeriod(boolean isEdited) {
+        pipeline.until(5, 1);
+        runs.save("extract", daily(2));
+        runs.save("rates", daily(3));
+        runs.save("join", BOTH + (isEdited ? BY_DAY : ",'join_period':'week'"));
+        pipeline.days.failing.add("extract 03-05");
+        pipeline.until(5, 12);
+        edit("join", BOTH + ",'join_period':'week'");
+        pipeline.until(9, 0);
+
+        assertThat(pipeline.plan(5, 8, Caller.SYSTEM).conditional())
+                .extracting(each -> each.unit().name())
+                .containsExactlyInAnyOrderElementsOf(isEdited ? List.of("2026-03-02/week", "2026-03-05") : List.of());
+        assertThat(pipeline.repair(5, 8))
+                .isEqualTo(isEdited ? List.of("extract 03-05") : List.of("extract 03-05", "join 03-05"));
+        assertThat(pipeline.repair(5, 8)).isEqualTo(isEdited ? List.of("join 03-05", "join 03-08") : List.of());
+        assertThat(pipeline.repair(5, 8)).isEmpty();
+    }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.core.verdict.VerdictState;
 import java.time.Duration;
@@ -109,6 +110,22 @@ class OvernightRoundTest {
         assertThat(runsOfLeft())
                 .extracting(each -> each.day() + " " + each.inputs().get("join"))
                 .containsExactly("03-04 " + pipeline.lastResult("join", 4), "03-05 " + pipeline.lastResult("join", 5));
+    }
+
+    @Test
+    void thePlanDoesNotPromiseTheNextDayOfAJobThatAlsoNeedsTheEarlierParent() {
+        pipeline.days.runs.save("left", "'needs':[{'job':'extract'},{'job':'join'}],'join_period':'day'");
+        pipeline.days.failing.add("extract 03-04");
+        pipeline.until(6, 0);
+        List<String> jobs = List.of("extract", "rates", "join", "left", "publish");
+        RepairPlan plan = pipeline.plan(jobs, 4, 5, Caller.SYSTEM);
+
+        assertThat(plan.conditional())
+                .extracting(each -> each.job() + " " + each.day())
+                .containsExactly("left 2026-03-05");
+        assertThat(pipeline.during(() -> pipeline.commands(plan).forEach(Runnable::run)))
+                .containsExactlyInAnyOrder("extract 03-04", "left 03-04", "join 03-05", "publish 03-05");
+        assertThat(pipeline.repair(4, 5)).containsExactly("left 03-05");
     }
 
     @ParameterizedTest

@@ -198,7 +198,7 @@ paths:
     post:
       operationId: resumeChainRun
       summary: Continue a chain run at what failed, with the earlier results
-      description: Without `from`, the response is 409 if later runs have done all its work for that instant, or are doing it, if a step would start before a new parent that has not done its work, and if it would start a job that may be a renamed step whose work is done. It is also 409 if an edited `when` would leave out a step without another branch in its place. A dry run that has no job to start gives the advice after an edit as a warning instead.
+      description: Without `from`, the response is 409 if later runs have done all its work for that instant, or are doing it, if a step would start before a new parent that has not done its work, and if it would start a job that may be a renamed step whose work is done. It is also 409 if an edited `when` would leave out a step without another branch in its place, if a step would get an early instant's input for a period that it has joined by since, and if it would repeat a later success whose parent has failed again. A dry run that has no job to start gives the advice after an edit as a warning instead.
       x-role: run
       parameters:
         - $ref: '#/components/parameters/IdInPath'
@@ -391,7 +391,7 @@ components:
         chain_run: {type: string}
         backfill: {type: string}
         message: {type: string, description: why it is left or was refused}
-        conditional: {type: boolean, description: true if it follows only where a when holds or a join of the newest runs starts; otherwise absent}
+        conditional: {type: boolean, description: true if it follows only where a when holds or a join starts that the repair cannot be sure of; otherwise absent}
     ChainRun:
       type: object
       properties:
