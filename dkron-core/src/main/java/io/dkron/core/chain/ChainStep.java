@@ -2,6 +2,7 @@ package io.dkron.core.chain;
 
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Need;
 import java.time.Instant;
@@ -90,6 +91,18 @@ public record ChainStep(
         return run.isEmpty()
                 && List.of(StepState.NOT_REACHED, StepState.DEFERRED, StepState.UNKNOWN)
                         .contains(state());
+    }
+
+    /**
+     * Whether this parent's step is for a later period than that step of a join by period, which then must not use it. That happens if
+     * the join needs both an overnight round and the earlier parent of that round.
+     */
+    public boolean isTooLateFor(ChainStep step, Job join) {
+        return join.definition().isSet(JobFields.JOIN_PERIOD)
+                && step.unit()
+                        .flatMap(WorkUnit::span)
+                        .flatMap(period -> unit().filter(own -> own.isRoundAfter(period)))
+                        .isPresent();
     }
 
     /** Whether it was not reached since something went wrong above it. */

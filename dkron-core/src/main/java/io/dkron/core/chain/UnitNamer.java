@@ -191,6 +191,17 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
         return axisOf(job)::alignerOf;
     }
 
+    /** The same for the way through this parent of the join, which can lead through a round although another way does not. */
+    public Function<JobName, PeriodAligner> alignersThrough(Job parent) {
+        InstantAxis axis = axisOf(parent);
+        return axis.rounds().isPresent() ? any -> new PeriodAligner(Optional.of(axis)) : axis::alignerOf;
+    }
+
+    /** The first job that opens the job's rounds; empty if it has none. */
+    public Optional<Job> openerOf(Job job) {
+        return axisOf(job).rounds().map(InstantAxis.Rounds::opener);
+    }
+
     /** The instant by which this work of a job above counts for a period: its own, unless its round ends in a later period. */
     public Instant instantInPeriod(InstantAxis axis, JobName above, WorkUnit unit) {
         return axis.periodic()

@@ -129,6 +129,11 @@ public record WorkUnit(String name, Instant at, ZoneId zone, Optional<JoinPeriod
         return isDated() && span.isEmpty();
     }
 
+    /** Whether it is an overnight round that belongs to a period after that one. */
+    public boolean isRoundAfter(JoinPeriod.Range period) {
+        return isOvernightRound() && !at.isBefore(period.until());
+    }
+
     /** Whether it is a day, round or period of another length, as a job has from before an edit of its {@code join_period}. */
     public boolean differsFrom(JoinPeriod period) {
         return period != JoinPeriod.NONE

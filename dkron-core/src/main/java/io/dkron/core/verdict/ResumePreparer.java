@@ -323,14 +323,17 @@ public record ResumePreparer(VerdictReader verdicts) {
     }
 
     /**
-     * The step with the newest successes of those parents that have not ended in the chain run, or whose end it has stored itself.
+     * The step with the newest successes of those parents that have not ended in the chain run for its work, or whose end it has stored itself.
      * A stored end takes precedence over the parent's step.
      */
     private ChainStep withNewestJoined(ChainStep step, Optional<Verdict> verdict, Map<JobName, ChainStep> steps) {
         Map<JobName, ParentEnd> joined = new TreeMap<>(step.joined());
         for (Need need : step.needs()) {
             ChainStep own = steps.get(need.job());
-            if (own == null || own.state() == StepState.DEFERRED || joined.containsKey(need.job())) {
+            if (own == null
+                    || own.state() == StepState.DEFERRED
+                    || joined.containsKey(need.job())
+                    || isTooLate(own, step)) {
                 Optional<ParentEnd> before = Optional.ofNullable(joined.get(need.job()));
                 parentVerdict(step, verdict, need.job(), before.flatMap(ParentEnd::at))
                         .ifPresent(parent -> success(parent)
@@ -346,6 +349,10 @@ public record ResumePreparer(VerdictReader verdicts) {
             }
         }
         return step.withJoined(joined);
+    }
+
+    private boolean isTooLate(ChainStep parent, ChainStep step) {
+        return jobOf(step).filter(job -> parent.isTooLateFor(step, job)).isPresent();
     }
 
     /** A run that replaces one with other parameters must not hand those on. */

@@ -5,6 +5,7 @@ import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.access.Caller;
+import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.RunInput;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -36,6 +37,10 @@ class OvernightRoundSimulationTest {
         FOLLOWER_OF_OTHER_ZONE(-1, 1, 3, ",'timezone':'Asia/Tokyo'", "'parent_job':'join'"),
         DAY(-1, 1, 3, "", "'parent_job':'join'" + BY_DAY),
         DAY_WITH_THIRD(-1, 1, 3, "", WITH_RIGHT + BY_DAY),
+        DAY_WITH_EARLIER_PARENT(-1, 1, 3, "", "'needs':[{'job':'extract'},{'job':'join'}]" + BY_DAY),
+        DAY_WITH_EARLIER_PARENT_AND_THIRD(
+                -1, 1, 3, "", "'needs':[{'job':'join'},{'job':'extract'},{'job':'right'}]" + BY_DAY),
+        ROUND_WITH_LATER_PARENT(-1, 1, 3, "", "'needs':[{'job':'rates'},{'job':'join'}]"),
         ROUND_WITH_THIRD(-1, 1, 3, "", WITH_RIGHT),
         ROUND_WITH_THIRD_BETWEEN(-2, 1, 0, "", WITH_RIGHT),
         ROUND_WITH_EARLY_THIRD(-1, 1, -2, "", WITH_RIGHT),
@@ -50,6 +55,11 @@ class OvernightRoundSimulationTest {
             hours = Map.of("extract", extract, "rates", rates, "right", right);
             this.join = join;
             this.left = left;
+        }
+
+        /** Through the round and directly. */
+        boolean takesBothEvenings() {
+            return left.contains("extract") && left.contains(BY_DAY);
         }
     }
 
@@ -94,6 +104,9 @@ class OvernightRoundSimulationTest {
         if (random.nextBoolean()) {
             repeatAFirstJob();
         }
+        if (seed % 3 == 0) {
+            resumeSomeChainRuns();
+        }
         if (random.nextBoolean()) {
             log.add("expire");
             new StoreEditor(bench).expireChainRuns();
@@ -101,16 +114,28 @@ class OvernightRoundSimulationTest {
         pipeline.days.failing.clear();
         int before = pipeline.processes.size();
         log.add("repair at " + before);
-        pipeline.commands(pipeline.plan(JOBS, FIRST - 1, LAST, Caller.SYSTEM)).forEach(Runnable::run);
-        finish();
+        repair();
+        if (shape.takesBothEvenings()) {
+            repair(); // the manual says that it can need two
+        }
 
         assertEachNightIsDone();
         assertThat(pipeline.processes.stream().skip(before).map(each -> each.job() + each.day()))
                 .as("what the repair ran; %s", this)
                 .doesNotHaveDuplicates();
+        assertThat(pipeline.processes)
+                .as("successes with the same inputs; %s", this)
+                .filteredOn(each -> each.success() && !each.inputs().isEmpty())
+                .extracting(each -> each.job() + each.inputs())
+                .doesNotHaveDuplicates();
         assertThat(pipeline.plan(JOBS, FIRST - 1, LAST, Caller.SYSTEM).startedJobs())
-                .as("a second repair; %s", this)
+                .as("a further repair; %s", this)
                 .isEmpty();
+    }
+
+    private void repair() {
+        pipeline.commands(pipeline.plan(JOBS, FIRST - 1, LAST, Caller.SYSTEM)).forEach(Runnable::run);
+        finish();
     }
 
     private void createAndJoinTheFirstNight() {
@@ -125,6 +150,16 @@ class OvernightRoundSimulationTest {
 
     private int dayOf(String job, int night) {
         return shape.hours.getOrDefault(job, 0) < 0 ? night - 1 : night;
+    }
+
+    /** A join by day takes a first job's run of its own date, unless that comes through the round. */
+    private int dayOfInput(String job, String parent, int night) {
+        return shape.takesBothEvenings() && job.equals("left") ? night : dayOf(parent, night);
+    }
+
+    /** The last evening's run is not due before the simulation ends. */
+    private boolean isDue(String job, int night) {
+        return !shape.takesBothEvenings() || night < LAST || JOBS.indexOf(job) < JOBS.indexOf("left");
     }
 
     private void planFailures(int night) {
@@ -146,6 +181,15 @@ class OvernightRoundSimulationTest {
         finish();
     }
 
+    private void resumeSomeChainRuns() {
+        for (ChainRun run : pipeline.chains.all()) {
+            if (random.nextBoolean() && pipeline.resume(run) instanceof Outcome.Done) {
+                log.add("resume " + run.root() + " of " + run.at() + " at " + pipeline.processes.size());
+                finish();
+            }
+        }
+    }
+
     private void finish() {
         while (!bench.orders.isEmpty()) {
             pipeline.end(bench.orders.remove(random.nextInt(bench.orders.size())));
@@ -156,7 +200,10 @@ class OvernightRoundSimulationTest {
                                     .day())
                             .as("the input of %s from %s; %s", ended.number(), parent, this)
                             .isEqualTo("03-0"
-                                    + dayOf(parent, Integer.parseInt(ended.day().substring(3)))));
+                                    + dayOfInput(
+                                            ended.job(),
+                                            parent,
+                                            Integer.parseInt(ended.day().substring(3)))));
             assertThat(ended.at())
                     .as("the instant of %s; %s", ended.number(), this)
                     .isBefore(bench.now);
@@ -167,6 +214,9 @@ class OvernightRoundSimulationTest {
     private void assertEachNightIsDone() {
         for (int night = FIRST; night <= LAST; night++) {
             for (String job : JOBS) {
+                if (!isDue(job, night)) {
+                    continue;
+                }
                 assertThat(pipeline.last(job, dayOf(job, night)))
                         .as("%s of night %d; %s", job, night, this)
                         .hasValueSatisfying(last -> assertThat(last.success())
@@ -178,7 +228,7 @@ class OvernightRoundSimulationTest {
                         .entrySet()) {
                     assertThat(input.getValue())
                             .as("the input of %s of night %d; %s", job, night, this)
-                            .isEqualTo(pipeline.lastResult(input.getKey(), dayOf(input.getKey(), night)));
+                            .isEqualTo(pipeline.lastResult(input.getKey(), dayOfInput(job, input.getKey(), night)));
                 }
             }
         }

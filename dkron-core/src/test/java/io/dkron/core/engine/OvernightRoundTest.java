@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A join of parents at 23:00 and 01:00 must run once for each date, whichever parent ends last. */
 class OvernightRoundTest {
+    private static final String WITH_EARLIER_PARENT = "'needs':[{'job':'extract'},{'job':'join'}],'join_period':'day'";
+
     private final VerdictBench pipeline = new VerdictBench();
 
     @BeforeEach
@@ -101,7 +103,7 @@ class OvernightRoundTest {
 
     @Test
     void aDayThatAlsoNeedsTheEarlierParentGetsNoResultOfTheNextNight() {
-        pipeline.days.runs.save("left", "'needs':[{'job':'extract'},{'job':'join'}],'join_period':'day'");
+        pipeline.days.runs.save("left", WITH_EARLIER_PARENT);
 
         endTheEarlierParentLast(4);
         pipeline.work();
@@ -113,8 +115,59 @@ class OvernightRoundTest {
     }
 
     @Test
+    void aResumeOfTheNextRoundDoesNotRepeatADayThatAlsoNeedsTheEarlierParent() {
+        pipeline.days.runs.save("left", WITH_EARLIER_PARENT);
+        pipeline.days.failing.add("join 03-06");
+        endTheEarlierParentLast(5);
+        pipeline.work();
+
+        assertThat(pipeline.during(() -> pipeline.resume(pipeline.days.chain("extract", march(5, 23)))))
+                .containsExactly("join 03-06", "publish 03-06");
+        pipeline.until(7, 0);
+        assertThat(pipeline.last("left", 6).orElseThrow().inputs())
+                .containsEntry("join", pipeline.lastResult("join", 6));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDayThatAlsoNeedsTheEarlierParentIsRepairedWithTheRoundOfItsDate(boolean isExpired) {
+        pipeline.days.runs.save("left", WITH_EARLIER_PARENT);
+        pipeline.days.failing.add("left 03-04");
+        pipeline.until(5, 12);
+        if (isExpired) {
+            new StoreEditor(pipeline.bench).expireChainRuns();
+        }
+
+        assertThat(pipeline.during(() -> pipeline.commands(
+                                pipeline.plan(List.of("extract", "rates", "join", "left"), 4, 4, Caller.SYSTEM))
+                        .forEach(Runnable::run)))
+                .containsExactly("left 03-04");
+        assertThat(pipeline.last("left", 4).orElseThrow().inputs())
+                .isEqualTo(
+                        Map.of("extract", pipeline.lastResult("extract", 4), "join", pipeline.lastResult("join", 4)));
+    }
+
+    @Test
+    void aDayThatAlsoNeedsTheEarlierParentWaitsForARerunOfItsRound() {
+        pipeline.days.runs.save("left", WITH_EARLIER_PARENT);
+        endTheEarlierParentLast(4);
+        pipeline.work();
+        pipeline.until(5, 22);
+        pipeline.resume(pipeline.days.chain("extract", march(4, 23)), "join");
+        pipeline.bench.pass(Duration.between(pipeline.bench.now, march(5, 23)));
+
+        pipeline.chains.succeed("extract");
+        pipeline.work();
+
+        assertThat(runsOfLeft())
+                .filteredOn(each -> each.day().equals("03-05"))
+                .extracting(each -> each.inputs().get("join"))
+                .containsExactly(pipeline.lastResult("join", 5));
+    }
+
+    @Test
     void thePlanDoesNotPromiseTheNextDayOfAJobThatAlsoNeedsTheEarlierParent() {
-        pipeline.days.runs.save("left", "'needs':[{'job':'extract'},{'job':'join'}],'join_period':'day'");
+        pipeline.days.runs.save("left", WITH_EARLIER_PARENT);
         pipeline.days.failing.add("extract 03-04");
         pipeline.until(6, 0);
         List<String> jobs = List.of("extract", "rates", "join", "left", "publish");

@@ -37,13 +37,16 @@ record FollowerStarter(
         Writes writes) {
 
     /**
-     * Does nothing if the job has its verdict in this chain run already, so it can be repeated after a crash.
+     * Starts nothing if the job has its verdict in this chain run already, so it can be repeated after a crash.
      *
      * @param stalled see {@link ParentLocator#rule}
      */
     void judge(OpenChainRun chain, JobEntry follower, boolean stalled, Instant now) {
         Optional<ChainStep> known = chain.step(follower.name());
         if (known.filter(step -> step.state() != StepState.WAITING).isPresent()) {
+            if (!ParentLocator.tooLateFor(chain, follower).isEmpty()) {
+                joins.keepForLaterPeriod(chain, follower); // a resume repeats such a parent without the job
+            }
             return;
         }
         Map<JobName, ParentEnd> joined = known.map(ChainStep::joined).orElseGet(TreeMap::new);
@@ -163,7 +166,7 @@ record FollowerStarter(
 
     /** Submits the run, with the results of the parents that have ended. Returns false if its work stays undone. */
     private boolean start(OpenChainRun chain, JobEntry entry, ChainStep step, PendingRun run, Instant now) {
-        Map<JobName, ParentEnd> ends = endsOf(chain, step);
+        Map<JobName, ParentEnd> ends = endsOf(chain, entry, step);
         boolean isRestart = chain.step(entry.name()).map(ChainStep::state).equals(Optional.of(StepState.READY));
         // Written before the run: a large group is stored in parts, and the step and the join belong to the first.
         chains.record(chain, step.become(StepState.QUEUED, StepReason.NONE));
@@ -221,14 +224,15 @@ record FollowerStarter(
     /** By the very inputs that its start would get. Two branches that were left out again would reopen each other for ever. */
     private boolean isNeeded(OpenChainRun chain, ChainStep branch) {
         JobEntry entry = parents.jobs().find(branch).orElseThrow();
-        return new BranchRule(entry.definition(), endsOf(chain, branch))
+        return new BranchRule(entry.definition(), endsOf(chain, entry, branch))
                 .whyNot(inputs.inputOf(chain, entry).params())
                 .filter(why -> why.code().equals(StepReason.WHEN))
                 .isEmpty();
     }
 
-    private static Map<JobName, ParentEnd> endsOf(OpenChainRun chain, ChainStep step) {
+    private static Map<JobName, ParentEnd> endsOf(OpenChainRun chain, JobEntry entry, ChainStep step) {
         Map<JobName, ParentEnd> ends = new TreeMap<>(ParentLocator.ended(chain, step.needs()));
+        ends.keySet().removeAll(ParentLocator.tooLateFor(chain, entry));
         ends.putAll(step.joined());
         return ends;
     }

@@ -52,8 +52,14 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
         return run.backfill().map(input::withBackfill).orElseGet(() -> input.withRerun(run.isRerun()));
     }
 
-    /** The ends that the job's parents have in the chain run, as another chain run needs them. */
+    /** The ends that the job's parents have in the chain run for the work of its step, as another chain run needs them. */
     Map<JobName, ParentEnd> exported(OpenChainRun chain, JobEntry entry) {
+        Map<JobName, ParentEnd> ends = exportedOfAnyPeriod(chain, entry);
+        ends.keySet().removeAll(ParentLocator.tooLateFor(chain, entry));
+        return ends;
+    }
+
+    Map<JobName, ParentEnd> exportedOfAnyPeriod(OpenChainRun chain, JobEntry entry) {
         SortedMap<String, String> values =
                 inherited(chain, entry.name(), Lineage.reachable(List.of(entry.name()), jobs::childrenOf));
         Map<JobName, ParentEnd> ends =

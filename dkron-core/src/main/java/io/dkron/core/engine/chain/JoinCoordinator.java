@@ -127,10 +127,10 @@ final class JoinCoordinator {
     }
 
     /** Returns the parents whose ends in this chain run do not count for its period. */
-    private Set<JobName> keepForLaterPeriod(OpenChainRun chain, JobEntry job) {
+    Set<JobName> keepForLaterPeriod(OpenChainRun chain, JobEntry job) {
         Set<JobName> later = byPeriod.parentsOfLaterPeriod(chain, job);
         if (!later.isEmpty() && periods.isAvailable()) {
-            Map<JobName, ParentEnd> ends = inputs.exported(chain, job);
+            Map<JobName, ParentEnd> ends = inputs.exportedOfAnyPeriod(chain, job);
             ends.keySet().retainAll(later);
             byPeriod.keepForLaterPeriod(chain, job, ends);
         }
@@ -177,8 +177,11 @@ final class JoinCoordinator {
         return periods.isAvailable() ? RoundRule.of(graph, graph.roots(job.name())) : Optional.empty();
     }
 
+    /** A job that gets all its ends from one chain run never observes an order, and takes that of the join above. */
     private Optional<RoundJoiner> byRound(JobEntry job, RoundRule rounds) {
-        return rounds.opener(job.job(), pending.opener(job), jobs.namer().observedOpener())
+        UnitNamer namer = new UnitNamer(rounds.graph(), jobs.namer().observedOpener());
+        return rounds.opener(job.job(), pending.opener(job), namer.observedOpener())
+                .or(() -> namer.openerOf(job.job()))
                 .map(opener -> new RoundJoiner(jobs, periods, collector, starter, rounds, opener, chains));
     }
 

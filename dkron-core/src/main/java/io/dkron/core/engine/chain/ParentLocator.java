@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Finds where the parents of a job stand in a chain run, by the jobs as they are now. */
 record ParentLocator(Jobs jobs) {
@@ -37,6 +38,16 @@ record ParentLocator(Jobs jobs) {
                 .filter(step -> step.state().ended() && step.state() != StepState.DEFERRED)
                 .ifPresent(step -> ends.put(step.job(), step.end())));
         return ends;
+    }
+
+    /** The parents whose steps in the chain run are {@link ChainStep#isTooLateFor too late} for the job's. */
+    static Set<JobName> tooLateFor(OpenChainRun chain, JobEntry job) {
+        return chain.step(job.name()).stream()
+                .flatMap(step -> job.definition().parents().stream()
+                        .flatMap(parent -> chain.step(parent).stream())
+                        .filter(parent -> parent.isTooLateFor(step, job.job())))
+                .map(ChainStep::job)
+                .collect(Collectors.toSet());
     }
 
     private Position position(OpenChainRun chain, JobName parent) {

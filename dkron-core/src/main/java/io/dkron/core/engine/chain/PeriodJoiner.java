@@ -5,7 +5,6 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.ParentEnd;
-import io.dkron.core.chain.PeriodAligner;
 import io.dkron.core.chain.PeriodJoin;
 import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.chain.StepReason;
@@ -25,8 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Joins the runs of a job's parents by its {@code join_period}. */
 record PeriodJoiner(
@@ -54,9 +53,20 @@ record PeriodJoiner(
                                 chains.unitOf(chain, job).zone()));
     }
 
-    /** The times of a job above that belong to the job's period. */
-    private JoinPeriod.Range timesOf(JobName above, JobEntry job, JoinPeriod.Range period) {
-        return jobs.namer().alignersOf(job.job()).apply(above).timesOf(period);
+    /** The times of a first job that belong to the job's period. */
+    private JoinPeriod.Range timesOf(JobName root, JobEntry job, JoinPeriod.Range period) {
+        return jobs.namer().alignersOf(job.job()).apply(root).timesOf(period);
+    }
+
+    /** For each first job above this parent, the times that reach the period through it. */
+    private Map<JobName, JoinPeriod.Range> timesThrough(JobName parent, JoinPeriod.Range period) {
+        return jobs.find(parent)
+                .map(entry -> jobs.namer().alignersThrough(entry.job()))
+                .map(aligners -> jobs.graph().roots(parent).stream()
+                        .map(Job::name)
+                        .collect(Collectors.toMap(
+                                root -> root, root -> aligners.apply(root).timesOf(period))))
+                .orElse(Map.of());
     }
 
     private PipelineGraph graphOf(OpenChainRun chain, JobEntry job) {
@@ -89,9 +99,7 @@ record PeriodJoiner(
                         .filter(step -> step.state().ended())
                         .flatMap(ChainStep::unit)
                         .filter(WorkUnit::isOvernightRound)
-                        .filter(round -> rangeOf(chain, job)
-                                .filter(range -> !round.at().isBefore(range.until()))
-                                .isPresent())
+                        .flatMap(round -> rangeOf(chain, job).filter(round::isRoundAfter))
                         .isPresent())
                 .collect(Collectors.toSet());
     }
@@ -159,12 +167,11 @@ record PeriodJoiner(
 
     /** Of the ends that are taken over from a round or a shorter period, only that of a parent's last instant counts. */
     private boolean countsFor(JoinArrival arrival, JoinPeriod.Range period, JobName parent, ParentEnd end) {
-        JoinPeriod.Range times = timesOf(parent, arrival.job(), period);
-        return end.at()
-                .filter(times::contains)
-                .filter(at -> arrival.joined().containsKey(parent)
-                        || graphOf(arrival.chain(), arrival.job()).completes(parent, at, times))
-                .isPresent();
+        return end.at().stream()
+                .anyMatch(at -> timesThrough(parent, period).values().stream()
+                        .filter(times -> times.contains(at))
+                        .anyMatch(times -> arrival.joined().containsKey(parent)
+                                || graphOf(arrival.chain(), arrival.job()).completes(parent, at, times)));
     }
 
     private JoinDecision start(JoinArrival arrival, JoinRule.Verdict verdict, PeriodJoin join) {
@@ -174,8 +181,18 @@ record PeriodJoiner(
                 verdict,
                 join,
                 other -> times.computeIfAbsent(other.root(), root -> timesOf(root, arrival.job(), join.range()))
-                        .contains(other.at()),
+                                .contains(other.at())
+                        || opensRoundOf(other, arrival.job(), join.range()),
                 awaitsBackfill(arrival, join));
+    }
+
+    /** Whether the chain run is from the evening before the period, and leads to a parent's round that ends in it. */
+    private boolean opensRoundOf(ChainRun run, JobEntry job, JoinPeriod.Range period) {
+        return new JoinPeriod.Range(period.from().minus(JoinPeriod.DAY.length()), period.from()).contains(run.at())
+                && job.definition().parents().stream()
+                        .flatMap(parent ->
+                                Stream.ofNullable(timesThrough(parent, period).get(run.root())))
+                        .anyMatch(times -> times.contains(run.at()));
     }
 
     /**
@@ -238,16 +255,11 @@ record PeriodJoiner(
 
     /** A trial by hand ahead of the schedule must not take the place of the scheduled runs, whose data may be newer. */
     private PeriodJoin withoutEarlyRuns(JoinArrival arrival, PeriodJoin join) {
-        Function<JobName, PeriodAligner> aligners =
-                jobs.namer().alignersOf(arrival.job().job());
         Map<JobName, ParentEnd> ends = new TreeMap<>(join.ends());
         ends.keySet()
                 .removeIf(parent -> !arrival.own().containsKey(parent)
-                        && jobs.graph().roots(parent).stream()
-                                .anyMatch(root -> jobs.graph()
-                                        .isStillDue(
-                                                root.name(),
-                                                aligners.apply(root.name()).timesOf(join.range()))));
+                        && timesThrough(parent, join.range()).entrySet().stream()
+                                .anyMatch(root -> jobs.graph().isStillDue(root.getKey(), root.getValue())));
         return PeriodJoin.empty(arrival.job().job(), join.range(), join.date())
                 .withEnds(ends)
                 .withDeadline(join.joined() ? deadline(arrival, join.range()) : join.deadline());
