@@ -2,7 +2,6 @@ package io.dkron.core.chain;
 
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Need;
 import java.time.Instant;
@@ -94,15 +93,17 @@ public record ChainStep(
     }
 
     /**
-     * Whether this parent's step is for a later period than that step of a join by period, which then must not use it. That happens if
-     * the join needs both an overnight round and the earlier parent of that round.
+     * Whether this parent's step is for a later period than that step of a join, which then must not use it. That happens if the join
+     * has periods, and needs the earlier parent of an overnight round both through that round and by another path.
      */
-    public boolean isTooLateFor(ChainStep step, Job join) {
-        return join.definition().isSet(JobFields.JOIN_PERIOD)
-                && step.unit()
-                        .flatMap(WorkUnit::span)
-                        .flatMap(period -> unit().filter(own -> own.isRoundAfter(period)))
-                        .isPresent();
+    public boolean isTooLateFor(ChainStep step) {
+        return step.unit().filter(this::isTooLateFor).isPresent();
+    }
+
+    public boolean isTooLateFor(WorkUnit join) {
+        return join.span()
+                .flatMap(period -> unit().filter(own -> own.isAfter(period)))
+                .isPresent();
     }
 
     /** Whether it was not reached since something went wrong above it. */

@@ -48,7 +48,7 @@ public record InstantAxis(
                     periodic,
                     Optional.empty(),
                     periodic.filter(any -> roots.size() > 1)
-                            .map(join -> PeriodAligner.byRoot(graph, join, observedOpener))
+                            .map(any -> PeriodAligner.byRoot(graph, job, observedOpener))
                             .orElse(Map.of()));
         }
         List<Job> joins = graph.joinsAbove(job);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Assigns the instants of a job to the periods of a join below it. If a join by round lies between them, a whole round belongs to
@@ -20,11 +21,11 @@ import java.util.function.Function;
 public record PeriodAligner(Optional<InstantAxis> rounds) {
     static final PeriodAligner NONE = new PeriodAligner(Optional.empty());
 
-    /** By first job, for those whose every path to this join by period leads through the same rounds. */
+    /** By first job, for those whose every path to this job with periods leads through the same rounds. */
     static Map<JobName, PeriodAligner> byRoot(
-            PipelineGraph graph, Job join, Function<Job, Optional<JobName>> observedOpener) {
+            PipelineGraph graph, Job job, Function<Job, Optional<JobName>> observedOpener) {
         Map<JobName, Optional<InstantAxis>> paths = new HashMap<>();
-        for (Job entry : entriesOf(graph, join)) {
+        for (Job entry : entriesOf(graph, job)) {
             InstantAxis axis = InstantAxis.of(graph, entry, observedOpener);
             Optional<InstantAxis> path =
                     Optional.of(axis).filter(own -> own.rounds().isPresent());
@@ -40,16 +41,18 @@ public record PeriodAligner(Optional<InstantAxis> rounds) {
         return aligners;
     }
 
-    /** The parents of this join, and of the joins by period above it, that have no periods themselves. */
-    private static List<Job> entriesOf(PipelineGraph graph, Job join) {
+    /** The nearest jobs above this one that have no periods themselves. */
+    private static List<Job> entriesOf(PipelineGraph graph, Job job) {
+        Predicate<Job> hasPeriods = each -> graph.nearestJoinByPeriod(each).isPresent();
         return Lineage.reachable(
-                        List.of(join),
+                        List.of(job),
                         each -> parentsOf(graph, each).stream()
-                                .flatMap(parent -> graph.nearestJoinByPeriod(parent).stream())
+                                .filter(parent -> UnitNamer.inherits(each) || hasPeriods.test(parent))
                                 .toList())
                 .stream()
+                .filter(each -> !UnitNamer.inherits(each))
                 .flatMap(each -> parentsOf(graph, each).stream())
-                .filter(parent -> graph.nearestJoinByPeriod(parent).isEmpty())
+                .filter(hasPeriods.negate())
                 .toList();
     }
 

@@ -61,7 +61,7 @@ public record ResumePlan(List<ChainStep> restart, List<ChainStep> reset) {
                 chain.steps().stream().collect(Collectors.toMap(ChainStep::job, Function.identity()));
         Function<JobName, Collection<JobName>> followers = parent -> jobs.dependents().apply(parent).stream()
                 .filter(child -> from.isPresent() || !byJob.containsKey(child) || !isServed(byJob.get(child), jobs))
-                .filter(child -> !isTooLate(parent, child, name -> Optional.ofNullable(byJob.get(name)), jobs))
+                .filter(child -> !isTooLate(parent, child, name -> Optional.ofNullable(byJob.get(name))))
                 .toList();
         Set<JobName> below = Lineage.reachable(
                 broken.stream()
@@ -78,7 +78,7 @@ public record ResumePlan(List<ChainStep> restart, List<ChainStep> reset) {
         Function<JobName, Collection<JobName>> followers = parent -> jobs.dependents().apply(parent).stream()
                 .filter(child ->
                         chain.step(child).filter(step -> isServed(step, jobs)).isEmpty())
-                .filter(child -> !isTooLate(parent, child, chain::step, jobs))
+                .filter(child -> !isTooLate(parent, child, chain::step))
                 .toList();
         return Lineage.reachable(followers.apply(job), followers).stream()
                 .flatMap(name -> chain.step(name).stream())
@@ -147,11 +147,9 @@ public record ResumePlan(List<ChainStep> restart, List<ChainStep> reset) {
                         .orElse(join.job()));
     }
 
-    private static boolean isTooLate(
-            JobName parent, JobName child, Function<JobName, Optional<ChainStep>> steps, JobLookup jobs) {
+    private static boolean isTooLate(JobName parent, JobName child, Function<JobName, Optional<ChainStep>> steps) {
         return steps.apply(child)
-                .flatMap(step -> jobs.of(step)
-                        .flatMap(job -> steps.apply(parent).filter(above -> above.isTooLateFor(step, job))))
+                .flatMap(step -> steps.apply(parent).filter(above -> above.isTooLateFor(step)))
                 .isPresent();
     }
 

@@ -129,9 +129,10 @@ public record WorkUnit(String name, Instant at, ZoneId zone, Optional<JoinPeriod
         return isDated() && span.isEmpty();
     }
 
-    /** Whether it is an overnight round that belongs to a period after that one. */
-    public boolean isRoundAfter(JoinPeriod.Range period) {
-        return isOvernightRound() && !at.isBefore(period.until());
+    /** Whether it is a round or period that belongs to a time after that period. An overnight round counts by its end. */
+    public boolean isAfter(JoinPeriod.Range period) {
+        return span.filter(own -> !(isOvernightRound() ? at : own.from()).isBefore(period.until()))
+                .isPresent();
     }
 
     /** Whether it is a day, round or period of another length, as a job has from before an edit of its {@code join_period}. */

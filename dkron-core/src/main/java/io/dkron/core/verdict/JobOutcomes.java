@@ -160,6 +160,13 @@ final class JobOutcomes {
                 .findFirst();
     }
 
+    /** Whether this overnight round of the job has only its date in common with that work of a job above, which has fewer first jobs. */
+    boolean excludes(WorkUnit round, JobOutcomes above, WorkUnit work) {
+        return round.isOvernightRound()
+                && above.axis.roots().size() < axis.roots().size()
+                && !belongs(work, round, followsFirstJobs);
+    }
+
     /** @param byLocalTime both had the same zone, so another one is that of an edit, and the dates count */
     static boolean belongs(WorkUnit inner, WorkUnit outer, boolean byLocalTime) {
         Instant at = byLocalTime && outer.isDated() ? inner.localTimeIn(outer.zone()) : inner.at();

@@ -234,7 +234,7 @@ final class OutcomeIndex {
     /** The job's unit for a parent's. What is recorded counts before today's definitions. */
     WorkUnit below(JobOutcomes own, Job parent, WorkUnit unit) {
         Optional<JobOutcomes.UnitRecords> period = unit.span().isPresent()
-                ? own.find(unit)
+                ? own.find(unit).filter(same -> !own.excludes(same.unit(), of(parent), unit))
                 : beforeJoining(own, unit)
                         .or(() -> own.spanning(
                                 inPeriod(own, parent, unit), own.followsFirstJobs && !UnitNamer.hasOwnZone(parent)));

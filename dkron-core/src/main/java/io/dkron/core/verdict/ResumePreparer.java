@@ -333,7 +333,7 @@ public record ResumePreparer(VerdictReader verdicts) {
             if (own == null
                     || own.state() == StepState.DEFERRED
                     || joined.containsKey(need.job())
-                    || isTooLate(own, step)) {
+                    || own.isTooLateFor(step)) {
                 Optional<ParentEnd> before = Optional.ofNullable(joined.get(need.job()));
                 parentVerdict(step, verdict, need.job(), before.flatMap(ParentEnd::at))
                         .ifPresent(parent -> success(parent)
@@ -349,10 +349,6 @@ public record ResumePreparer(VerdictReader verdicts) {
             }
         }
         return step.withJoined(joined);
-    }
-
-    private boolean isTooLate(ChainStep parent, ChainStep step) {
-        return jobOf(step).filter(job -> parent.isTooLateFor(step, job)).isPresent();
     }
 
     /** A run that replaces one with other parameters must not hand those on. */

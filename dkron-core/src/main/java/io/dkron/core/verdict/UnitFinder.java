@@ -136,7 +136,9 @@ final class UnitFinder {
         if (unit.isPlainDate() && index.of(job).axis.awaitsOpener(job) && !theirs.axis.isDue(unit.at())) {
             return List.of(); // its round may have the other parent's instant of the next or the previous date
         }
-        Optional<WorkUnit> same = theirs.find(unit).map(JobOutcomes.UnitRecords::unit);
+        Optional<WorkUnit> same = theirs.find(unit)
+                .map(JobOutcomes.UnitRecords::unit)
+                .filter(own -> !index.of(job).excludes(unit, theirs, own));
         if (unit.span().isPresent() && same.flatMap(WorkUnit::span).isEmpty()) {
             // The units of a job with rounds are at the last instants of those already.
             WorkUnit aligned = theirs.axis.joinsInstants()

@@ -232,7 +232,12 @@ record FollowerStarter(
 
     private static Map<JobName, ParentEnd> endsOf(OpenChainRun chain, JobEntry entry, ChainStep step) {
         Map<JobName, ParentEnd> ends = new TreeMap<>(ParentLocator.ended(chain, step.needs()));
-        ends.keySet().removeAll(ParentLocator.tooLateFor(chain, entry));
+        if (chain.step(entry.name())
+                .filter(own -> own.state() != StepState.WAITING)
+                .isPresent()) {
+            // No join has chosen the ends of a restart.
+            ends.keySet().removeAll(ParentLocator.tooLateFor(chain, entry));
+        }
         ends.putAll(step.joined());
         return ends;
     }

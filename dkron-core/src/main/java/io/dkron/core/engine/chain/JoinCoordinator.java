@@ -22,6 +22,7 @@ import io.dkron.core.job.Join;
 import io.dkron.core.job.JoinPeriod;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -80,6 +81,14 @@ final class JoinCoordinator {
 
     /** The record, perhaps a new one, whose join is to get the result of a parent's run for this unit. */
     Optional<PeriodJoin> recordFor(JobEntry job, Job parent, WorkUnit unit) {
+        boolean awaitsOtherRoots = jobs.graph().roots(parent.name()).size()
+                < jobs.graph().roots(job.name()).size();
+        return awaitsOtherRoots || job.definition().isSet(JobFields.JOIN_PERIOD)
+                ? recordOfUnit(job, parent, unit)
+                : Optional.empty();
+    }
+
+    private Optional<PeriodJoin> recordOfUnit(JobEntry job, Job parent, WorkUnit unit) {
         if (!periods.isAvailable()) {
             return Optional.empty();
         }
@@ -90,9 +99,7 @@ final class JoinCoordinator {
             return byPeriod.recordFor(job, parent, unit, namer);
         }
         return roundsOf(job, namer)
-                .filter(rounds -> job.definition().get(JobFields.JOIN) == Join.ALL
-                        && jobs.graph().roots(parent.name()).size()
-                                < rounds.roots().size())
+                .filter(rounds -> job.definition().get(JobFields.JOIN) == Join.ALL)
                 .flatMap(rounds -> byRound(job, rounds))
                 .map(joiner -> joiner.recordFor(job, unit, namer.beside(job.job(), parent, unit)));
     }
@@ -101,9 +108,7 @@ final class JoinCoordinator {
     JoinDecision judge(
             OpenChainRun chain, JobEntry job, JoinRule bySteps, Map<JobName, ParentEnd> joined, Instant now) {
         Set<JobName> elsewhere = new HashSet<>(reachedElsewhere(chain, job));
-        if (job.definition().isSet(JobFields.JOIN_PERIOD)) {
-            elsewhere.addAll(keepForLaterPeriod(chain, job));
-        }
+        elsewhere.addAll(keepForLaterPeriod(chain, job));
         JoinRule rule = bySteps.deferring(elsewhere);
         JoinRule.Verdict alone = rule.judge(job.definition().get(JobFields.JOIN), joined);
         boolean hasPeriod = job.definition().isSet(JobFields.JOIN_PERIOD)
@@ -126,13 +131,25 @@ final class JoinCoordinator {
                 .orElseGet(() -> new LatestJoiner(jobs, pending, collector).judge(arrival, alone, rounds));
     }
 
-    /** Returns the parents whose ends in this chain run do not count for its period. */
+    /** Stores the ends that are too late for the job's work in this chain run where they belong, and returns their parents. */
     Set<JobName> keepForLaterPeriod(OpenChainRun chain, JobEntry job) {
-        Set<JobName> later = byPeriod.parentsOfLaterPeriod(chain, job);
-        if (!later.isEmpty() && periods.isAvailable()) {
-            Map<JobName, ParentEnd> ends = inputs.exportedOfAnyPeriod(chain, job);
-            ends.keySet().retainAll(later);
-            byPeriod.keepForLaterPeriod(chain, job, ends);
+        List<ChainStep> ended = job.definition().parents().stream()
+                .flatMap(parent -> chain.step(parent).stream())
+                .filter(step -> step.state().ended() && step.state() != StepState.DEFERRED)
+                .filter(step -> step.unit().flatMap(WorkUnit::span).isPresent())
+                .toList();
+        Set<JobName> later = new HashSet<>();
+        for (ChainStep step : ended) {
+            if (step.isTooLateFor(chains.unitOf(chain, job))) {
+                Optional<PeriodJoin> record = jobs.find(step)
+                        .flatMap(parent ->
+                                recordOfUnit(job, parent.job(), step.unit().orElseThrow()));
+                ParentEnd end = inputs.exportedOfAnyPeriod(chain, job).get(step.job());
+                record.ifPresent(join -> periods.put(collector.withOwn(job, join, Map.of(step.job(), end))));
+                if (record.isPresent() || job.definition().isSet(JobFields.JOIN_PERIOD)) {
+                    later.add(step.job()); // a join of the newest runs takes it now
+                }
+            }
         }
         return later;
     }

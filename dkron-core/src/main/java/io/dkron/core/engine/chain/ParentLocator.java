@@ -40,12 +40,12 @@ record ParentLocator(Jobs jobs) {
         return ends;
     }
 
-    /** The parents whose steps in the chain run are {@link ChainStep#isTooLateFor too late} for the job's. */
+    /** The parents whose steps in the chain run are {@link ChainStep#isTooLateFor(ChainStep) too late} for the job's. */
     static Set<JobName> tooLateFor(OpenChainRun chain, JobEntry job) {
         return chain.step(job.name()).stream()
                 .flatMap(step -> job.definition().parents().stream()
                         .flatMap(parent -> chain.step(parent).stream())
-                        .filter(parent -> parent.isTooLateFor(step, job.job())))
+                        .filter(parent -> parent.isTooLateFor(step)))
                 .map(ChainStep::job)
                 .collect(Collectors.toSet());
     }

@@ -92,25 +92,6 @@ record PeriodJoiner(
         return rangeOf(chain, job).map(range -> PeriodJoin.empty(job.job(), range, chains.dateOfJoin(chain, job)));
     }
 
-    /** The parents whose round in this chain run ends after the job's period. That takes a further path from the same first job. */
-    Set<JobName> parentsOfLaterPeriod(OpenChainRun chain, JobEntry job) {
-        return job.definition().parents().stream()
-                .filter(parent -> chain.step(parent)
-                        .filter(step -> step.state().ended())
-                        .flatMap(ChainStep::unit)
-                        .filter(WorkUnit::isOvernightRound)
-                        .flatMap(round -> rangeOf(chain, job).filter(round::isRoundAfter))
-                        .isPresent())
-                .collect(Collectors.toSet());
-    }
-
-    /** Stores the ends of those parents for the period that they belong to. */
-    void keepForLaterPeriod(OpenChainRun chain, JobEntry job, Map<JobName, ParentEnd> ends) {
-        ends.forEach((name, end) -> jobs.find(name)
-                .flatMap(parent -> recordFor(job, parent.job(), chains.unitOf(chain, parent), jobs.namer()))
-                .ifPresent(join -> periods.put(collector.withOwn(job, join, Map.of(name, end)))));
-    }
-
     /** Whether the step's work is a day or period of another length, from before an edit of {@code join_period}. */
     static boolean isOfFormerPeriod(OpenChainRun chain, JobEntry job) {
         return chain.step(job.name())
