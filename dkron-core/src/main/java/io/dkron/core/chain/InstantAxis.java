@@ -48,7 +48,8 @@ public record InstantAxis(
                     periodic,
                     Optional.empty(),
                     periodic.filter(any -> roots.size() > 1)
-                            .map(any -> PeriodAligner.byRoot(graph, job, observedOpener))
+                            .flatMap(graph::periodZone)
+                            .map(zone -> PeriodAligner.byRoot(graph, job, zone, observedOpener))
                             .orElse(Map.of()));
         }
         List<Job> joins = graph.joinsAbove(job);

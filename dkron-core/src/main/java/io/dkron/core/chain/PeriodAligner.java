@@ -5,6 +5,9 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.job.Lineage;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +24,9 @@ import java.util.function.Predicate;
 public record PeriodAligner(Optional<InstantAxis> rounds) {
     static final PeriodAligner NONE = new PeriodAligner(Optional.empty());
 
-    /** By first job, for those whose every path to this job with periods leads through the same rounds. */
+    /** By first job, for those whose every path to this job with periods leads through rounds that end alike. */
     static Map<JobName, PeriodAligner> byRoot(
-            PipelineGraph graph, Job job, Function<Job, Optional<JobName>> observedOpener) {
+            PipelineGraph graph, Job job, ZoneId zone, Function<Job, Optional<JobName>> observedOpener) {
         Map<JobName, Optional<InstantAxis>> paths = new HashMap<>();
         for (Job entry : entriesOf(graph, job)) {
             InstantAxis axis = InstantAxis.of(graph, entry, observedOpener);
@@ -33,12 +36,28 @@ public record PeriodAligner(Optional<InstantAxis> rounds) {
                     .forEach(root -> paths.merge(
                             root.name(),
                             path,
-                            (one, other) -> one.filter(
-                                    own -> other.map(InstantAxis::names).equals(Optional.of(own.names())))));
+                            (one, other) -> one.filter(own -> other.filter(theirs -> endAlike(root, own, theirs, zone))
+                                    .isPresent())));
         }
         Map<JobName, PeriodAligner> aligners = new HashMap<>();
         paths.forEach((root, path) -> path.ifPresent(any -> aligners.put(root, new PeriodAligner(path))));
         return aligners;
+    }
+
+    /** Whether the two rounds that a run of the first job belongs to end at the same time, or on the same day if they are daily. */
+    private static boolean endAlike(Job root, InstantAxis one, InstantAxis other, ZoneId zone) {
+        if (one.names().equals(other.names())) {
+            return true;
+        }
+        Instant saved = Collections.max(List.of(
+                one.rounds().orElseThrow().rule().savedAt(),
+                other.rounds().orElseThrow().rule().savedAt()));
+        boolean isDaily = one.rounds().orElseThrow().rule().isDailyOrRarer();
+        Function<Instant, Object> position = end -> isDaily ? LocalDate.ofInstant(end, zone) : end;
+        return one.graph()
+                .next(root, saved)
+                .filter(at -> position.apply(one.instantOf(at)).equals(position.apply(other.instantOf(at))))
+                .isPresent();
     }
 
     /** The nearest jobs above this one that have no periods themselves. */

@@ -114,7 +114,12 @@ public record RoundRule(PipelineGraph graph, List<Job> roots, Duration interval)
                 .isPresent();
     }
 
-    private Instant savedAt() {
+    /** A day can have 23 hours. */
+    boolean isDailyOrRarer() {
+        return interval.toHours() >= 23;
+    }
+
+    Instant savedAt() {
         return roots.stream()
                 .map(root -> root.state().anchor())
                 .max(Instant::compareTo)

@@ -128,7 +128,7 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
         }
         Instant at = axis.instantOf(time);
         if (axis.rounds().isPresent()) {
-            boolean daily = axis.rounds().get().rule().interval().toHours() >= 23;
+            boolean daily = axis.rounds().get().rule().isDailyOrRarer();
             WorkUnit unit = WorkUnit.of(at, zone, daily && axis.isDue(at));
             JoinPeriod.Range round = axis.roundOf(at);
             JoinPeriod.Range day = JoinPeriod.DAY.around(at, zone);

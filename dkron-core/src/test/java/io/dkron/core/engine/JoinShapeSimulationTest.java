@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class JoinShapeSimulationTest {
     private static final List<String> JOBS = List.of("a", "b", "c", "x", "y", "z");
     private static final List<List<Integer>> HOURS = List.of(List.of(23, 1, 3), List.of(2, 3, 4), List.of(22, 23, 1));
+    private static final List<Integer> CREATION_HOURS = List.of(20, 0, 2, 22); // they decide the order of a round
     private static final int FIRST = 5;
     private static final int LAST = 7;
     private static final int END = 9;
@@ -38,12 +39,13 @@ class JoinShapeSimulationTest {
     private final List<String> log = new ArrayList<>();
     private VerdictBench pipeline;
     private Random random;
+    private int createdAt;
 
     static IntStream seeds() {
         int first = Integer.getInteger("dkron.tests.seed", 1);
         IntStream range = IntStream.range(first, first + Integer.getInteger("dkron.shape.seeds", 30));
         return first == 1
-                ? IntStream.concat(range, IntStream.of(96, 102, 135, 213, 290, 412, 452))
+                ? IntStream.concat(range, IntStream.of(96, 102, 135, 213, 290, 412, 452, 1_384))
                         .distinct()
                 : range;
     }
@@ -53,6 +55,8 @@ class JoinShapeSimulationTest {
     void delaysAndRepairedFailuresChangeNoDateAndNoInput(int seed) {
         random = new Random(seed * 7_919L);
         define();
+        createdAt = seed < 1_000 ? 20 : CREATION_HOURS.get(random.nextInt(CREATION_HOURS.size()));
+        log.add("created at " + createdAt);
         create();
         pipeline.until(END, 20);
         Map<String, String> onTime = inputDates();
@@ -100,7 +104,7 @@ class JoinShapeSimulationTest {
 
     private void create() {
         pipeline = new VerdictBench();
-        pipeline.until(1, 20);
+        pipeline.until(2, createdAt);
         definitions.forEach(pipeline.days.runs::save);
         pipeline.until(FIRST - 1, 20);
     }
