@@ -56,13 +56,13 @@ public record InstantAxis(
         Optional<Rounds> rounds = RoundRule.of(graph, roots)
                 .filter(any -> joins.stream().anyMatch(join -> joinsIndependentParents(graph, join)))
                 .flatMap(rule -> rule.opener(Optional.empty())
-                        .or(() -> rule.opener(job, observedByWidest(graph, joins, observedOpener), observedOpener))
+                        .or(() -> rule.opener(job, openerOfWidestJoin(graph, joins, observedOpener), observedOpener))
                         .map(opener -> new Rounds(rule, opener)));
         return new InstantAxis(graph, roots, periodic, rounds, Map.of());
     }
 
     /** A join of fewer roots cannot tell where the others belong, so it counts only if no wider one will ever observe an order. */
-    private static Optional<JobName> observedByWidest(
+    private static Optional<JobName> openerOfWidestJoin(
             PipelineGraph graph, List<Job> joins, Function<Job, Optional<JobName>> observedOpener) {
         int widest = joins.stream()
                 .filter(join -> joinsIndependentParents(graph, join))

@@ -35,6 +35,11 @@ public final class JoinRule {
     public record Verdict(
             StepState state, StepReason reason, SortedMap<JobName, ParentEnd> ends, boolean spansChainRuns) {
 
+        /** Whether it is left out since something went wrong above it. */
+        public boolean isBlockedByFailure() {
+            return state == StepState.NOT_REACHED && reason.code().equals(StepReason.CONDITION) && !isNotNeeded();
+        }
+
         /** Whether the job is left out, and no failure, skip or cancellation of these parents is the cause. */
         public boolean isNotNeeded() {
             return state == StepState.NOT_REACHED

@@ -206,6 +206,13 @@ public record PipelineGraph(Function<JobName, Optional<Job>> jobs, Function<Job,
                         || onlyInstant(job, period).isPresent());
     }
 
+    /** The first of these jobs whose schedule has this very time. */
+    Optional<Job> dueAt(List<Job> roots, Instant at) {
+        return roots.stream()
+                .filter(root -> next(root, at.minusNanos(1)).equals(Optional.of(at)))
+                .findFirst();
+    }
+
     /** Whether a fixed schedule is still going to start one of the job's roots in this period. */
     public boolean isStillDue(JobName job, JoinPeriod.Range period) {
         return roots(job).stream()

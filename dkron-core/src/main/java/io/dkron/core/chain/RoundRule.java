@@ -70,7 +70,7 @@ public record RoundRule(PipelineGraph graph, List<Job> roots, Duration interval)
 
     /**
      * The opener for a job that may have joins of fewer roots above it. Its first join has seen only the last instants of their
-     * rounds, so its own round is moved back until it cuts through none of theirs.
+     * rounds, so its own round is moved back until it begins within none of theirs.
      *
      * @param observedAbove the root that came first when the parents of such a join first joined
      */
@@ -86,11 +86,13 @@ public record RoundRule(PipelineGraph graph, List<Job> roots, Duration interval)
         // The loop is bounded, since the inner rounds together can cover the whole interval.
         for (int i = 0; i < inner.size(); i++) {
             Job candidate = moved;
-            moved = inner.stream()
-                    .filter(round -> cutsThrough(candidate, round))
-                    .map(InnerRound::opener)
-                    .findFirst()
-                    .orElse(candidate);
+            Optional<InnerRound> split = inner.stream()
+                    .filter(round -> beginsWithin(candidate, round))
+                    .findFirst();
+            if (split.isEmpty()) {
+                break;
+            }
+            moved = split.get().opener();
         }
         return Optional.of(moved);
     }
@@ -105,7 +107,7 @@ public record RoundRule(PipelineGraph graph, List<Job> roots, Duration interval)
     }
 
     /** Whether, from an instant of the candidate on, a root of that round is due before its opener. */
-    private boolean cutsThrough(Job candidate, InnerRound round) {
+    private boolean beginsWithin(Job candidate, InnerRound round) {
         return graph.next(candidate, savedAt())
                 .map(at -> at.minusNanos(1))
                 .filter(at -> round.roots().stream()
@@ -143,16 +145,11 @@ public record RoundRule(PipelineGraph graph, List<Job> roots, Duration interval)
     /** The root of the earliest of these instants, if they are scheduled ones of a single round. */
     public Optional<JobName> observe(List<Instant> instants) {
         Instant first = Collections.min(instants);
-        return dueAt(first)
+        return graph.dueAt(roots, first)
                 .filter(root -> instants.stream()
-                        .allMatch(at -> dueAt(at).isPresent() && end(root, at).equals(end(root, first))))
+                        .allMatch(at -> graph.dueAt(roots, at).isPresent()
+                                && end(root, at).equals(end(root, first))))
                 .map(Job::name);
-    }
-
-    private Optional<Job> dueAt(Instant at) {
-        return roots.stream()
-                .filter(root -> graph.next(root, at.minusNanos(1)).equals(Optional.of(at)))
-                .findFirst();
     }
 
     /** The end of the round that contains the instant. */

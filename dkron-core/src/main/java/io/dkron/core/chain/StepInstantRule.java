@@ -38,11 +38,12 @@ public record StepInstantRule(UnitNamer namer) {
                     .orElse(at);
         }
         // A round within one date has that whole day as its span, which is in the zone of the join.
-        boolean isOvernight = span.contains(at) && span.until().equals(unit.at().plusSeconds(1));
+        boolean isWithinRound =
+                span.contains(at) && span.until().equals(unit.at().plusSeconds(1));
         return unit.isDated()
                         && axis.rounds().isPresent()
                         && Duration.between(at, unit.at()).toDays() == 0
-                        && (isOvernight || isOnOtherDate(unit.at(), at, unit.zone()))
+                        && (isWithinRound || isOnOtherDate(unit.at(), at, unit.zone()))
                 ? unit.at()
                 : at;
     }
@@ -54,9 +55,6 @@ public record StepInstantRule(UnitNamer namer) {
     /** By the schedule of the first job that is due at this instant, so that consecutive runs cover adjacent times. */
     public Optional<Instant> instantBefore(Job job, Instant at) {
         PipelineGraph graph = namer.graph();
-        return graph.roots(job.name()).stream()
-                .filter(root -> graph.next(root, at.minusNanos(1)).equals(Optional.of(at)))
-                .findFirst()
-                .flatMap(root -> graph.previous(root.name(), at));
+        return graph.dueAt(graph.roots(job.name()), at).flatMap(root -> graph.previous(root.name(), at));
     }
 }

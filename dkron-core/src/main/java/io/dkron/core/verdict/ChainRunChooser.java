@@ -208,7 +208,7 @@ final class ChainRunChooser {
 
     /** @param wanted after an edit, its job can have both a day and a period for the first job's unit */
     private ChainRunSteps created(Job root, WorkUnit unit, SortedMap<String, String> params, Verdict wanted) {
-        Map<JobName, Verdict> inherited = withHeirs(wanted);
+        Map<JobName, Verdict> inherited = withInheritingFollowers(wanted);
         List<Verdict> all = verdicts.withAllBelow(root, unit)
                 .map(each -> inherited.getOrDefault(each.job(), each))
                 .toList();
@@ -221,7 +221,7 @@ final class ChainRunChooser {
     }
 
     /** This work, and that of the jobs below which have its unit. */
-    private Map<JobName, Verdict> withHeirs(Verdict work) {
+    private Map<JobName, Verdict> withInheritingFollowers(Verdict work) {
         return Lineage.reachable(
                         List.of(work),
                         parent -> verdicts.followers(parent)

@@ -57,11 +57,7 @@ record JoinStarter(Jobs jobs, PeriodRegistry periods, OpenChainRuns chains, Join
     /** While another rerun may still replace a parent's failure, that one decides. A clean-up below would otherwise run in both. */
     private JoinDecision withoutStart(
             JoinArrival arrival, JoinRule.Verdict verdict, PeriodJoin join, Predicate<ChainRun> counts) {
-        boolean mayChange = verdict.state() == StepState.NOT_REACHED
-                && verdict.reason().code().equals(StepReason.CONDITION)
-                && !verdict.isNotNeeded()
-                && arrival.run().isRerun()
-                && !join.joined();
+        boolean mayChange = verdict.isBlockedByFailure() && arrival.run().isRerun() && !join.joined();
         if (mayChange && holds.isHeld(arrival.job().name())) {
             return postpone(join, StepState.WAITING);
         }
