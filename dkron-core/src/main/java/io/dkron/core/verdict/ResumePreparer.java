@@ -323,8 +323,8 @@ public record ResumePreparer(VerdictReader verdicts) {
     }
 
     /**
-     * The step with the newest successes of those parents that have not ended in the chain run for its work, or whose end it has stored itself.
-     * A stored end takes precedence over the parent's step.
+     * The step with the newest successes of those parents that have not ended in the chain run for its work,
+     * or whose end it has stored itself. A stored end takes precedence over the parent's step.
      */
     private ChainStep withNewestJoined(ChainStep step, Optional<Verdict> verdict, Map<JobName, ChainStep> steps) {
         Map<JobName, ParentEnd> joined = new TreeMap<>(step.joined());

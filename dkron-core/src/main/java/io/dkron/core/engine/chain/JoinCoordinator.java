@@ -141,13 +141,14 @@ final class JoinCoordinator {
         Set<JobName> later = new HashSet<>();
         for (ChainStep step : ended) {
             if (step.isTooLateFor(chains.unitOf(chain, job))) {
-                Optional<PeriodJoin> record = jobs.find(step)
+                Optional<PeriodJoin> target = jobs.find(step)
                         .flatMap(parent ->
                                 recordOfUnit(job, parent.job(), step.unit().orElseThrow()));
                 ParentEnd end = inputs.exportedOfAnyPeriod(chain, job).get(step.job());
-                record.ifPresent(join -> periods.put(collector.withOwn(job, join, Map.of(step.job(), end))));
-                if (record.isPresent() || job.definition().isSet(JobFields.JOIN_PERIOD)) {
-                    later.add(step.job()); // a join of the newest runs takes it now
+                target.ifPresent(join -> periods.put(collector.withOwn(job, join, Map.of(step.job(), end))));
+                // A join of the newest runs has no later period, so it uses the end in this chain run.
+                if (target.isPresent() || job.definition().isSet(JobFields.JOIN_PERIOD)) {
+                    later.add(step.job());
                 }
             }
         }
