@@ -2,12 +2,16 @@ package io.dkron.core.chain;
 
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
+import io.dkron.core.job.Lineage;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Decides which instant a step's run gets for its unit. Pure. */
 public record StepInstantRule(UnitNamer namer) {
@@ -27,6 +31,9 @@ public record StepInstantRule(UnitNamer namer) {
         JoinPeriod.Range span = unit.span().get();
         InstantAxis axis = namer.axisOf(job);
         if (axis.periodic().isPresent()) {
+            if (run.isRerun() && repeatsWholePeriod(job, axis, unit, at)) {
+                return unit.at();
+            }
             ZoneId periodZone = namer.graph().periodZone(axis.periodic().get()).orElseThrow();
             return run.unit()
                     .filter(first -> first.span().isEmpty() && !first.isRequested())
@@ -46,6 +53,30 @@ public record StepInstantRule(UnitNamer namer) {
                         && (isWithinRound || isOnOtherDate(unit.at(), at, unit.zone()))
                 ? unit.at()
                 : at;
+    }
+
+    /** A rerun of an earlier day starts the join with the results of the period's last instant, so the job needs that date too. */
+    private boolean repeatsWholePeriod(Job job, InstantAxis axis, WorkUnit unit, Instant at) {
+        JoinPeriod.Range span = unit.span().orElseThrow();
+        if (!span.contains(at) || !at.isBefore(unit.at()) || !isOnOtherDate(unit.at(), at, unit.zone())) {
+            return false;
+        }
+        JoinPeriod.Range elapsed = new JoinPeriod.Range(span.from(), unit.at().plusSeconds(1));
+        return !namer.graph().isStillDue(job.name(), elapsed)
+                && followsOnly(job, axis.periodic().orElseThrow());
+    }
+
+    /** Whether every path from a first job to this job leads through the join. */
+    private boolean followsOnly(Job job, Job join) {
+        PipelineGraph graph = namer.graph();
+        Set<JobName> above = Lineage.reachable(
+                List.of(job.name()),
+                name -> graph.jobs()
+                        .apply(name)
+                        .filter(any -> !name.equals(join.name()))
+                        .map(each -> each.definition().parents())
+                        .orElse(List.of()));
+        return graph.roots(job.name()).stream().map(Job::name).noneMatch(above::contains);
     }
 
     private static boolean isOnOtherDate(Instant one, Instant other, ZoneId zone) {

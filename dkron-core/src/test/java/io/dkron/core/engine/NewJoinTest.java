@@ -514,7 +514,7 @@ class NewJoinTest {
                 .extracting(each -> each.unit().name())
                 .containsExactlyInAnyOrderElementsOf(isEdited ? List.of("2026-03-02/week", "2026-03-05") : List.of());
         assertThat(pipeline.repair(5, 8))
-                .isEqualTo(isEdited ? List.of("extract 03-05") : List.of("extract 03-05", "join 03-05"));
+                .isEqualTo(isEdited ? List.of("extract 03-05") : List.of("extract 03-05", "join 03-08"));
         assertThat(pipeline.repair(5, 8)).isEqualTo(isEdited ? List.of("join 03-05", "join 03-08") : List.of());
         assertThat(pipeline.repair(5, 8)).isEmpty();
     }

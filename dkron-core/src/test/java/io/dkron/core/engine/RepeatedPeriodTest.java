@@ -1,0 +1,46 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.engine.PipelineBench.daily;
+import static io.dkron.core.engine.PipelineBench.march;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.execution.RunInput;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A join by week must keep its date when an earlier day repeats it, or it would write its output under a second name. */
+class RepeatedPeriodTest {
+    private final VerdictBench pipeline = new VerdictBench();
+
+    @BeforeEach
+    void create() {
+        pipeline.until(2, 0);
+        pipeline.days.runs.save("extract", daily(2));
+        pipeline.days.runs.save("join", "'parent_job':'extract','join_period':'week'");
+        pipeline.days.runs.save("publish", "'parent_job':'join'");
+    }
+
+    private List<String> rerun(int day) {
+        return pipeline.during(() -> pipeline.request("extract", RunInput.NONE.withAt(march(day, 2))));
+    }
+
+    @Test
+    void aRepairOfFridayRepeatsTheJoinForSunday() {
+        pipeline.days.failing.add("extract 03-06");
+        pipeline.until(9, 12);
+
+        assertThat(pipeline.repair(2, 8)).containsExactly("extract 03-06", "join 03-08", "publish 03-08");
+        assertThat(pipeline.last("join", 8).orElseThrow().inputs())
+                .containsEntry("extract", pipeline.lastResult("extract", 8));
+        assertThat(pipeline.repair(2, 8)).isEmpty();
+    }
+
+    @Test
+    void aJobThatAlsoTakesTheResultOfFridayKeepsThatDate() {
+        pipeline.days.runs.save("left", "'needs':[{'job':'extract'},{'job':'join'}]");
+        pipeline.until(9, 12);
+
+        assertThat(rerun(6)).containsExactlyInAnyOrder("extract 03-06", "join 03-08", "publish 03-08", "left 03-06");
+    }
+}
