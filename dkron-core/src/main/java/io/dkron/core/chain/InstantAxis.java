@@ -75,7 +75,7 @@ public record InstantAxis(
                 .findFirst();
     }
 
-    private static boolean joinsIndependentParents(PipelineGraph graph, Job join) {
+    static boolean joinsIndependentParents(PipelineGraph graph, Job join) {
         int roots = graph.roots(join.name()).size();
         return join.definition().get(JobFields.JOIN) == Join.ALL
                 && join.definition().parents().stream()

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -199,7 +200,35 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
 
     /** The first job that opens the job's rounds; empty if it has none. */
     public Optional<Job> openerOf(Job job) {
-        return axisOf(job).rounds().map(InstantAxis.Rounds::opener);
+        InstantAxis axis = axisOf(job);
+        return axis.rounds().map(InstantAxis.Rounds::opener).or(() -> openerOfDay(job, axis));
+    }
+
+    /** Below a join by day, the work of a job is a day. So the first job whose run is the earliest for a day opens its rounds. */
+    private Optional<Job> openerOfDay(Job job, InstantAxis axis) {
+        return axis.periodic()
+                .filter(join -> join.definition().get(JobFields.JOIN_PERIOD) == JoinPeriod.DAY)
+                .flatMap(join -> RoundRule.of(graph, axis.roots())
+                        .filter(rule -> rule.interval().equals(JoinPeriod.DAY.length()) && !awaitsFirstRound(job))
+                        .flatMap(rule -> graph.period(join, rule.savedAt().plus(WorkUnit.DATE_MARGIN))))
+                .flatMap(day -> axis.roots().stream()
+                        .min(Comparator.comparing(root -> graph.next(
+                                        root,
+                                        axis.alignerOf(root.name())
+                                                .timesOf(day)
+                                                .from()
+                                                .minusNanos(1))
+                                .map(at -> Duration.between(day.from(), at))
+                                .map(offset -> offset.isNegative() ? offset : offset.minusDays(offset.toDays()))
+                                .orElse(JoinPeriod.DAY.length()))));
+    }
+
+    /** Whether the job is at or below a join that has yet to observe the order of its rounds. Its units can change with that. */
+    public boolean awaitsFirstRound(Job job) {
+        return graph.roots(job.name()).size() > 1
+                && graph.joinsAbove(job).stream()
+                        .filter(join -> InstantAxis.joinsIndependentParents(graph, join))
+                        .anyMatch(join -> axisOf(join).awaitsOpener(join));
     }
 
     /** The instant by which this work of a job above counts for a period: its own, unless its round ends in a later period. */

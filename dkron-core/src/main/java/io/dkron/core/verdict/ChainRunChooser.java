@@ -64,7 +64,10 @@ final class ChainRunChooser {
                 .distinct()
                 .flatMap(id -> index.chainRun(id).stream())
                 .map(index::withSteps)
-                .filter(chain -> chain.stepOf(job).isPresent()
+                .filter(chain -> chain.stepOf(job)
+                                .filter(step -> index.laterPeriod(job, step, chain.run())
+                                        .isEmpty())
+                                .isPresent()
                         && verdicts.of(job, chain.run()).unit().equals(verdict.unit())
                         && fits(chain))
                 .max(Comparator.comparing(
@@ -231,10 +234,16 @@ final class ChainRunChooser {
                 .collect(Collectors.toMap(Verdict::job, each -> each, (first, again) -> first));
     }
 
-    /** Without a unit, it gets one from the chain run's. */
+    /** Without a unit, it gets one from the chain run's. A later period is set here, since a join below must not take its end. */
     private ChainStep unreached(Verdict verdict, Instant at) {
         ChainStep step = ChainStep.of(verdicts.jobOf(verdict), StepState.NOT_REACHED, StepReason.NONE);
-        return verdict.unitFor(at).map(step::withUnit).orElse(step);
+        return verdict.unitFor(at)
+                .or(() -> verdict.unit()
+                        .span()
+                        .filter(span -> span.from().isAfter(at))
+                        .map(any -> verdict.unit()))
+                .map(step::withUnit)
+                .orElse(step);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.dkron.core.verdict;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainRunSteps;
+import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.InstantAxis;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.UnitNamer;
@@ -256,15 +257,20 @@ final class OutcomeIndex {
                 : WorkUnit.of(at, unit.zone(), unit.isDated()).withVariant(unit.variant());
     }
 
-    /** Whether a chain run stored it before the order of a round above was known, and belongs to the next period by that order. */
-    boolean isForLaterPeriod(JobOutcomes own, OutcomeRecord decision) {
-        return !own.axis.aligners().isEmpty()
-                && decision.unit().span().stream()
-                        .anyMatch(period -> own.axis.roots().stream()
-                                .flatMap(root -> of(root).unitOfChain(decision.chain()).stream()
-                                        .filter(first -> period.contains(first.at()))
-                                        .map(first -> namer.instantInPeriod(own.axis, root.name(), first)))
-                                .anyMatch(at -> !period.contains(at)));
+    /** The period that a chain run's work belongs to, if it got the one before while the order of a round above was unknown. */
+    Optional<WorkUnit> laterPeriod(JobOutcomes own, WorkUnit stored, String chainId) {
+        return stored.span().filter(any -> !own.axis.aligners().isEmpty()).stream()
+                .flatMap(period -> own.axis.roots().stream()
+                        .flatMap(root -> of(root).unitOfChain(chainId).stream()
+                                .filter(first -> period.contains(first.at())
+                                        && !period.contains(namer.instantInPeriod(own.axis, root.name(), first)))
+                                .map(first -> below(own, root, first))))
+                .findFirst();
+    }
+
+    /** The same for a step, unless its job was started for the stored period. */
+    Optional<WorkUnit> laterPeriod(Job job, ChainStep step, ChainRun chain) {
+        return step.unit().filter(any -> step.isUnreached()).flatMap(unit -> laterPeriod(of(job), unit, chain.id()));
     }
 
     /** The record of that date from before the job became a join. Under another name, a repair would never complete it. */

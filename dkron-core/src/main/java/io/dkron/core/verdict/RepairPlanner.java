@@ -23,6 +23,8 @@ public final class RepairPlanner {
     private static final String REPLACED =
             "a new job above it may be a renamed one whose work is done; to run that job too,"
                     + " repair only this instant and include added steps";
+    private static final String NO_ROUND =
+            "the order of its parents is not known yet; run them for one round with at, or set a join_period, and repair again";
     private static final String CUT_OFF = "since an edit it depends on a join whose other parent has no such instant; ";
 
     private final VerdictReader verdicts;
@@ -224,6 +226,9 @@ public final class RepairPlanner {
     private String whyBlocked(Verdict verdict, ParentVerdicts parents) {
         if (wouldRepeatParent(verdict, parents)) {
             return REPLACED;
+        } else if (verdict.reason().equals(StepReason.INDEPENDENT_PARENT)
+                && parents.fulfilment() == ParentVerdicts.Fulfilment.NOT_NEEDED) {
+            return NO_ROUND;
         }
         return parents.fulfilment() == ParentVerdicts.Fulfilment.UNKNOWN ? RepairStartPlanner.UNKNOWN_ABOVE : BLOCKED;
     }

@@ -175,7 +175,9 @@ public record ResumePreparer(VerdictReader verdicts) {
     private ChainRunRecords prepare(ChainRunRecords chain, Set<JobName> outdated, Predicate<Verdict> runsElsewhere) {
         Function<ChainStep, Optional<Verdict>> verdictOf = step -> verdictOf(step, chain.run());
         Map<JobName, ChainStep> steps = new LinkedHashMap<>();
-        chain.steps().forEach(step -> steps.put(step.job(), adopted(step, verdictOf.apply(step))));
+        chain.steps().stream()
+                .map(step -> realigned(step, chain.run()))
+                .forEach(step -> steps.put(step.job(), adopted(step, verdictOf.apply(step))));
         List<ChainStep> prepared = new ArrayList<>();
         Set<JobName> updated = new HashSet<>();
         Map<JobName, Long> seen = new HashMap<>();
@@ -206,6 +208,14 @@ public record ResumePreparer(VerdictReader verdicts) {
             }
         }
         return new ChainRunRecords(withUnit(chain.run(), prepared), prepared, updated, seen, readAt(), false);
+    }
+
+    /** Under its stored period, the step would not follow the round above it. See {@link OutcomeIndex#laterPeriod}. */
+    private ChainStep realigned(ChainStep step, ChainRun run) {
+        return jobOf(step)
+                .flatMap(job -> verdicts.index().laterPeriod(job, step, run))
+                .map(step::withUnit)
+                .orElse(step);
     }
 
     /** The step with the newest results of its parents. @param restarts whether the resume is to start it, whatever its state */

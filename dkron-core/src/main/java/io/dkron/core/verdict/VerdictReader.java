@@ -274,7 +274,9 @@ public final class VerdictReader {
                     index::chainRun,
                     () -> followersRanWithout(job, unit),
                     () -> joinEdits.isCutOff(job, unit),
-                    decision -> index.isForLaterPeriod(own, decision),
+                    decision -> index.laterPeriod(own, decision.unit(), decision.chain())
+                            .isPresent(),
+                    () -> own.axis.awaitsOpener(job),
                     own.horizon,
                     own.horizonAbove,
                     index.restored());

@@ -32,7 +32,8 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
      * @param chains a chain run by its id, if it is kept
      * @param followersRanWithout whether a follower has done that work before it followed the job
      * @param cutOffByJoin see {@link JoinEditRule}
-     * @param isForLaterPeriod see {@link OutcomeIndex#isForLaterPeriod}
+     * @param isForLaterPeriod see {@link OutcomeIndex#laterPeriod}
+     * @param awaitsOpener whether the job will join by round, once the order of its parents is known
      * @param horizon see {@link OutcomeEntry.Horizon}
      * @param horizonAbove the highest of the jobs above
      * @param restored the store's last restore or accepted rollback
@@ -48,6 +49,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
             BooleanSupplier followersRanWithout,
             BooleanSupplier cutOffByJoin,
             Predicate<OutcomeRecord> isForLaterPeriod,
+            BooleanSupplier awaitsOpener,
             long horizon,
             long horizonAbove,
             Optional<Instant> restored) {}
@@ -238,7 +240,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
         return switch (fulfilment) {
             case CANCELLED -> verdict(VerdictState.CANCELLED, StepReason.PARENTS);
             case BROKEN -> verdict(VerdictState.NOT_REACHED, StepReason.CONDITION);
-            case NOT_NEEDED -> withoutNeededParent();
+            case NOT_NEEDED -> beforeFirstRound().orElseGet(this::withoutNeededParent);
             case UNKNOWN, MET ->
                 own.decision()
                         .filter(decision -> fulfilment == ParentVerdicts.Fulfilment.MET
@@ -272,6 +274,14 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                                         .apply(parent)
                                         .filter(isDeferred)
                                         .isPresent());
+    }
+
+    /** The other parent has no such instant, but the job owes a run for the round that a backfill could not identify yet. */
+    private Optional<Verdict> beforeFirstRound() {
+        return own.decision()
+                .filter(decision -> decision.reason().code().equals(StepReason.INDEPENDENT_PARENT)
+                        && facts.awaitsOpener().getAsBoolean())
+                .map(decision -> unlessRestored(decision, VerdictState.NOT_REACHED, StepReason.INDEPENDENT_PARENT));
     }
 
     /** If a failed branch kept the job from running, removing that branch or inserting a join must not complete the day. */

@@ -39,15 +39,19 @@ class JoinShapeSimulationTest {
     private final List<String> log = new ArrayList<>();
     private VerdictBench pipeline;
     private Random random;
-    private int createdAt;
 
     static IntStream seeds() {
+        return seedsWith(96, 102, 135, 213, 290, 412, 452, 1_384);
+    }
+
+    static IntStream firstNightSeeds() {
+        return seedsWith(53, 93, 103, 196, 225, 238);
+    }
+
+    private static IntStream seedsWith(int... regressions) {
         int first = Integer.getInteger("dkron.tests.seed", 1);
         IntStream range = IntStream.range(first, first + Integer.getInteger("dkron.shape.seeds", 30));
-        return first == 1
-                ? IntStream.concat(range, IntStream.of(96, 102, 135, 213, 290, 412, 452, 1_384))
-                        .distinct()
-                : range;
+        return first == 1 ? IntStream.concat(range, IntStream.of(regressions)).distinct() : range;
     }
 
     @ParameterizedTest
@@ -55,9 +59,9 @@ class JoinShapeSimulationTest {
     void delaysAndRepairedFailuresChangeNoDateAndNoInput(int seed) {
         random = new Random(seed * 7_919L);
         define();
-        createdAt = seed < 1_000 ? 20 : CREATION_HOURS.get(random.nextInt(CREATION_HOURS.size()));
+        int createdAt = seed < 1_000 ? 20 : CREATION_HOURS.get(random.nextInt(CREATION_HOURS.size()));
         log.add("created at " + createdAt);
-        create();
+        create(2, createdAt);
         pipeline.until(END, 20);
         Map<String, String> onTime = inputDates();
         assertThat(onTime).as("dates on time; %s", this).hasSize(JOBS.size() * (LAST - FIRST + 1));
@@ -66,18 +70,48 @@ class JoinShapeSimulationTest {
                 .extracting(each -> each.job() + each.day())
                 .doesNotHaveDuplicates();
 
-        create();
+        create(2, createdAt);
         if (seed % 4 != 0) {
-            IntStream.rangeClosed(FIRST, LAST)
-                    .forEach(day -> JOBS.stream()
-                            .filter(any -> random.nextInt(6) == 0)
-                            .forEach(job -> pipeline.days.failing.add(job + " 03-0" + day)));
+            planFailures(FIRST, LAST, 6);
         }
         runWithDelays();
         if (seed % 4 != 0) {
             recover();
         }
 
+        assertRepaired(onTime);
+    }
+
+    /** No round has shown the order of the parents yet. */
+    @ParameterizedTest
+    @MethodSource("firstNightSeeds")
+    void repairedFailuresOfTheFirstNightChangeNoDateAndNoInput(int seed) {
+        random = new Random(seed * 7_919L);
+        define();
+        create(FIRST - 1, 20);
+        pipeline.until(END, 20);
+        Map<String, String> onTime = inputDates();
+
+        create(FIRST - 1, 20);
+        planFailures(FIRST - 1, FIRST, 4);
+        pipeline.until(END, 20);
+        recover();
+
+        assertRepaired(onTime);
+    }
+
+    private void planFailures(int from, int to, int oneIn) {
+        IntStream.rangeClosed(from, to)
+                .forEach(day -> JOBS.stream()
+                        .filter(any -> random.nextInt(oneIn) == 0)
+                        .forEach(job -> pipeline.days.failing.add(job + " 03-0" + day)));
+    }
+
+    private void assertRepaired(Map<String, String> onTime) {
+        assertThat(pipeline.processes)
+                .as("runs without the result of a parent; %s", this)
+                .allMatch(each -> each.inputs().size()
+                        == pipeline.bench.job(each.job()).definition().parents().size());
         assertThat(inputDates()).as("dates; %s", this).isEqualTo(onTime);
         assertThat(pipeline.processes)
                 .as("successes with their inputs; %s", this)
@@ -102,9 +136,9 @@ class JoinShapeSimulationTest {
         }
     }
 
-    private void create() {
+    private void create(int day, int hour) {
         pipeline = new VerdictBench();
-        pipeline.until(2, createdAt);
+        pipeline.until(day, hour);
         definitions.forEach(pipeline.days.runs::save);
         pipeline.until(FIRST - 1, 20);
     }

@@ -110,7 +110,7 @@ final class OpenChainRuns {
         writes.put(StoredKinds.OPEN_CHAIN_RUNS, run.id(), run);
     }
 
-    /** The job's work in this chain run. Once it has a step, no edit changes that. */
+    /** The job's work in this chain run. Once its step has a unit, no edit changes that. */
     WorkUnit unitOf(OpenChainRun chain, JobEntry entry) {
         Job job = entry.job();
         Optional<WorkUnit> known = chain.step(job.name()).flatMap(ChainStep::unit);
@@ -150,8 +150,7 @@ final class OpenChainRuns {
     /** Stores the step with its unit, and its outcome if it has ended without a run. */
     void put(OpenChainRun chain, ChainStep given) {
         Optional<JobEntry> entry = jobs.find(given);
-        ChainStep step =
-                given.unit().isPresent() || entry.isEmpty() ? given : given.withUnit(unitOf(chain, entry.get()));
+        ChainStep step = entry.map(own -> withUnit(chain, own, given)).orElse(given);
         // A job that a resume meets for the first time was added after that work had ended.
         boolean isDecision = step.state().ended()
                 && !step.wasAddedSince(chain.run())
@@ -169,6 +168,18 @@ final class OpenChainRuns {
         writes.put(StoredKinds.CHAIN_STEPS, ChainRunIds.step(chain.id(), step.job()), step);
         changed.add(chain);
         wakeHolding();
+    }
+
+    /** A step that has no work of its own yet gets its unit only when it stops waiting, if a first round may change that meanwhile. */
+    private ChainStep withUnit(OpenChainRun chain, JobEntry entry, ChainStep step) {
+        if (step.state() == StepState.WAITING
+                && chain.step(step.job())
+                        .filter(old -> old.unit().isPresent() && old.state() != StepState.DEFERRED)
+                        .isEmpty()
+                && jobs.namer().awaitsFirstRound(entry.job())) {
+            return step.withoutUnit();
+        }
+        return step.unit().isPresent() ? step : step.withUnit(unitOf(chain, entry));
     }
 
     private static boolean isNewTo(ChainRun run, JobEntry entry) {
