@@ -3,6 +3,7 @@ package io.dkron.jaxrs.api.validation;
 import io.dkron.core.chain.PeriodJoin;
 import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.chain.RoundRule;
+import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
@@ -78,6 +79,7 @@ record BackfillWarnings(
     private boolean joinsInRounds(Job job) {
         return RoundRule.of(graph, graph.roots(job.name()))
                 .flatMap(rounds -> rounds.opener(observedOpener.apply(job)))
+                .or(() -> new UnitNamer(graph, observedOpener).openerOf(job))
                 .isPresent();
     }
 

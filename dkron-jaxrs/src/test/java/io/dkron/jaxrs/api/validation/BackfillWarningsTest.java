@@ -14,7 +14,11 @@ class BackfillWarningsTest extends PipelineFixture {
     private Optional<JobName> observed = Optional.empty();
 
     private List<String> warnings(int count, Duration gap) {
-        return new BackfillWarnings(graph, visible, job -> observed, true)
+        return new BackfillWarnings(
+                        graph,
+                        visible,
+                        job -> observed.filter(any -> job.name().value().equals("revenue")),
+                        true)
                 .of(
                         orders,
                         withFollowers(orders),
@@ -46,6 +50,15 @@ class BackfillWarningsTest extends PipelineFixture {
         assertThat(warnings()).singleElement().asString().contains("prices ended for the same round");
         save("prices", atHour("*"));
         assertThat(warnings()).singleElement().asString().contains("revenue will not run");
+    }
+
+    @Test
+    void aJoinBelowARoundTakesItsOrder() {
+        save("prices", atHour("18"));
+        save("revenue", BOTH);
+        save("report", "'needs':[{'job':'revenue'},{'job':'prices'}]");
+        observed = Optional.of(orders);
+        assertThat(warnings()).hasSize(2).allSatisfy(text -> assertThat(text).contains("for the same round"));
     }
 
     @Test
