@@ -174,7 +174,7 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
         if (axis.periodic().isPresent()) {
             Job join = axis.periodic().get();
             ZoneId zone = graph.periodZone(join).orElseThrow();
-            boolean ofFirstJob = !hasOwnZone(join) && !hasOwnZone(other) && WorkUnit.isSameZone(zone, rootZone(axis));
+            boolean ofFirstJob = !hasOwnZone(join) && !hasOwnZone(other) && areFirstJobsIn(zone, axis);
             own = ofPeriod(axis, instantInPeriod(axis, other.name(), unit), ofFirstJob ? unit.zone() : zone);
         } else if (unit.span().isPresent() || (axis.roots().size() > 1 && !unit.isRequested())) {
             own = axis.rounds().isPresent() || unit.span().isPresent()
@@ -231,6 +231,28 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
                         .anyMatch(join -> axisOf(join).awaitsOpener(join));
     }
 
+    /** Whether one of the job's own periods goes on beyond this one, as a week can at the end of a month. */
+    public boolean hasPeriodBeyond(JobName job, JoinPeriod.Range period) {
+        return graph.jobs()
+                .apply(job)
+                .map(this::axisOf)
+                .filter(axis -> axis.periodic().isPresent()
+                        && !axis.instantOf(period.until().minusSeconds(1)).isBefore(period.until()))
+                .isPresent();
+    }
+
+    /** Whether this is the job's last work in the period. */
+    public boolean isLastIn(JobName job, WorkUnit unit, JoinPeriod.Range period) {
+        return period.contains(unit.at())
+                && graph.jobs().apply(job).stream()
+                        .flatMap(own -> axisOf(own)
+                                .instants(unit.span()
+                                        .map(JoinPeriod.Range::until)
+                                        .orElse(unit.at().plusSeconds(1)))
+                                .limit(1))
+                        .noneMatch(period::contains);
+    }
+
     /** The instant by which this work of a job above counts for a period: its own, unless its round ends in a later period. */
     public Instant instantInPeriod(InstantAxis axis, JobName above, WorkUnit unit) {
         return axis.periodic()
@@ -285,12 +307,15 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
 
     /** Whether the job's periods or rounds are in the zone of its first jobs, so that an edit of that zone moves both alike. */
     public boolean followsFirstJobs(Job job, InstantAxis axis) {
-        ZoneId zone = zoneOf(job, axis);
         return !hasOwnZone(job)
                 && axis.periodic().filter(UnitNamer::hasOwnZone).isEmpty()
-                && axis.roots().stream()
-                        .allMatch(root -> WorkUnit.isSameZone(
-                                graph.timetables().apply(root).zone(), zone));
+                && areFirstJobsIn(zoneOf(job, axis), axis);
+    }
+
+    private boolean areFirstJobsIn(ZoneId zone, InstantAxis axis) {
+        return axis.roots().stream()
+                .allMatch(root ->
+                        WorkUnit.isSameZone(graph.timetables().apply(root).zone(), zone));
     }
 
     /**

@@ -24,7 +24,8 @@ public final class RepairPlanner {
             "a new job above it may be a renamed one whose work is done; to run that job too,"
                     + " repair only this instant and include added steps";
     private static final String NO_ROUND =
-            "the order of its parents is not known yet; run them for one round with at, or set a join_period, and repair again";
+            "the order of a join's parents is not known yet; run them for one round with at, the earliest first,"
+                    + " or set a join_period to pair them by date, and repair again";
     private static final String CUT_OFF = "since an edit it depends on a join whose other parent has no such instant; ";
 
     private final VerdictReader verdicts;
@@ -144,7 +145,11 @@ public final class RepairPlanner {
             return;
         }
         if (verdicts.joinEdits().isCutOff(verdict)) {
-            left.add(new RepairPlan.Left(verdict, CUT_OFF + verdicts.joinEdits().advice(verdict)));
+            boolean awaitsRound =
+                    verdict.unit().span().isPresent() && verdicts.index().namer.awaitsFirstRound(job);
+            left.add(new RepairPlan.Left(
+                    verdict,
+                    awaitsRound ? NO_ROUND : CUT_OFF + verdicts.joinEdits().advice(verdict)));
             return;
         }
         ParentVerdicts parents = verdicts.parentsOf(job, verdict.unit());
@@ -182,6 +187,7 @@ public final class RepairPlanner {
             if (BranchRule.appliesTo(job.definition())
                     || joinsNewestRuns(job, verdict)
                     || mayNeedOwnChainRun(job, verdict, parents)
+                    || followsEarlierInstant(job, parents)
                     || parents.all().anyMatch(conditional::contains)) {
                 conditional.add(verdict);
             }
@@ -211,6 +217,14 @@ public final class RepairPlanner {
                                 .flatMap(verdicts::firstJobs)
                                 .map(first -> verdicts.below(job, verdicts.jobOf(first), first.unit()))
                                 .anyMatch(step -> !step.unit().equals(verdict.unit())));
+    }
+
+    /** Only a job with a period of its own is started by the rerun of an instant that is not the last of that period. */
+    private boolean followsEarlierInstant(Job job, ParentVerdicts parents) {
+        return !job.definition().isSet(JobFields.JOIN_PERIOD)
+                && parents.byParent().values().stream()
+                        .anyMatch(instants -> instants.stream().anyMatch(reached::contains)
+                                && !reached.contains(instants.get(instants.size() - 1)));
     }
 
     private boolean mayHaveSucceeded(Verdict unknown) {

@@ -107,6 +107,16 @@ class FirstRoundTest {
     }
 
     @Test
+    void aJoinByDayBelowItGetsTheSameAdvice() {
+        pipeline.during(() -> pipeline.backfill("rates", 1, 1, "'chain':true"));
+
+        assertThat(pipeline.plan(1, 1, Caller.SYSTEM).left())
+                .filteredOn(left -> left.verdict().job().value().equals("left"))
+                .singleElement()
+                .satisfies(left -> assertThat(left.why()).contains("one round"));
+    }
+
+    @Test
     void aRepairOfTheDayBeforeDoesNotUseTheChainRunOfTheFirstEvening() {
         pipeline.until(3, 12);
         pipeline.days.failing.add("left 03-02");

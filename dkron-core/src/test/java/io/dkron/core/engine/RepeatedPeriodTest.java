@@ -4,10 +4,14 @@ import static io.dkron.core.engine.PipelineBench.daily;
 import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.execution.RunInput;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A join by week must keep its date when an earlier day repeats it, or it would write its output under a second name. */
 class RepeatedPeriodTest {
@@ -36,11 +40,31 @@ class RepeatedPeriodTest {
         assertThat(pipeline.repair(2, 8)).isEmpty();
     }
 
-    @Test
-    void aJobThatAlsoTakesTheResultOfFridayKeepsThatDate() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJobThatAlsoNeedsTheDailyParentDoesNotCompleteItsWeekWithFriday(boolean fails) {
         pipeline.days.runs.save("left", "'needs':[{'job':'extract'},{'job':'join'}]");
+        if (fails) {
+            pipeline.days.failing.add("left 03-08");
+        }
         pipeline.until(9, 12);
 
-        assertThat(rerun(6)).containsExactlyInAnyOrder("extract 03-06", "join 03-08", "publish 03-08", "left 03-06");
+        assertThat(rerun(6)).containsExactly("extract 03-06", "join 03-08", "publish 03-08");
+        assertThat(pipeline.repair(2, 8)).containsExactly("left 03-08");
+        assertThat(pipeline.last("left", 8).orElseThrow().inputs())
+                .isEqualTo(
+                        Map.of("extract", pipeline.lastResult("extract", 8), "join", pipeline.lastResult("join", 8)));
+        assertThat(pipeline.repair(2, 8)).isEmpty();
+    }
+
+    @Test
+    void aPlanDoesNotPromiseThatSuchAJobFollows() {
+        pipeline.days.runs.save("left", "'needs':[{'job':'extract'},{'job':'join'}]");
+        pipeline.days.failing.add("extract 03-06");
+        pipeline.until(9, 12);
+
+        assertThat(pipeline.plan(2, 8, Caller.SYSTEM).conditional())
+                .extracting(each -> each.job().value())
+                .containsExactly("left");
     }
 }

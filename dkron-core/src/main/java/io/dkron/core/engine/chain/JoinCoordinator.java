@@ -1,6 +1,7 @@
 package io.dkron.core.engine.chain;
 
 import io.dkron.core.chain.BranchRule;
+import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.ParentEnd;
@@ -115,7 +116,14 @@ final class JoinCoordinator {
                 && alone.state() != StepState.WAITING
                 && !alone.ends().isEmpty()
                 && !alone.reason().code().equals(StepReason.CANCELLED);
-        if (!hasPeriod && !alone.spansChainRuns()) {
+        if (repeatsEarlierInstant(chain, job, alone)) {
+            return new JoinDecision(StepState.DEFERRED, StepReason.of(StepReason.LATER_INSTANT));
+        } else if (job.definition().isSet(JobFields.JOIN_PERIOD)
+                && alone.state() == StepState.DEFERRED
+                && alone.ends().isEmpty()) {
+            return byPeriod.judgeByEarlierEnds(new JoinArrival(chain, job, rule, Map.of(), joined, now))
+                    .orElseGet(() -> new JoinDecision(alone));
+        } else if (!hasPeriod && !alone.spansChainRuns()) {
             keepForRound(chain, job, alone);
             return new JoinDecision(alone);
         }
@@ -129,6 +137,26 @@ final class JoinCoordinator {
         return rounds.flatMap(found -> byRound(job, found))
                 .map(joiner -> joiner.judge(arrival))
                 .orElseGet(() -> new LatestJoiner(jobs, pending, collector).judge(arrival, alone, rounds));
+    }
+
+    /** Below a join by period, a job's work is that period. It must not complete it with another parent's result for an earlier instant. */
+    private boolean repeatsEarlierInstant(OpenChainRun chain, JobEntry job, JoinRule.Verdict alone) {
+        ChainRun run = chain.run();
+        if (!run.isRerun()
+                || alone.state() != StepState.READY
+                || !needsAllOfSeveral(job)
+                || job.definition().isSet(JobFields.JOIN_PERIOD)
+                || jobs.namer().axisOf(job.job()).periodic().isEmpty()) {
+            return false;
+        }
+        return chains.unitOf(chain, job)
+                .span()
+                .filter(period -> !jobs.graph().isStillDue(job.name(), period)
+                        && !byPeriod.completes(chain, job, period)
+                        && alone.ends().keySet().stream()
+                                .flatMap(parent -> chain.step(parent).flatMap(ChainStep::unit).stream())
+                                .anyMatch(unit -> unit.span().isEmpty()))
+                .isPresent();
     }
 
     /** Stores the ends that are too late for the job's work in this chain run where they belong, and returns their parents. */

@@ -123,6 +123,10 @@ record PeriodJoiner(
         }
         PeriodJoin before = stored.orElseGet(() -> empty.withDeadline(deadline(arrival, range)));
         if (!completes(arrival.chain(), arrival.job(), range)) {
+            Map<JobName, ParentEnd> last = lastEndsOfOwnPeriods(arrival, range);
+            if (!last.isEmpty()) {
+                return keepUntilLastInstant(arrival, collector.withOwn(arrival.job(), before, last));
+            }
             periods.put(before); // so that it is missed if the last instant never ends
             // A step for an earlier day would get its own date with the period's results.
             boolean mayStart = !isOfFormerPeriod(arrival.chain(), arrival.job())
@@ -144,6 +148,46 @@ record PeriodJoiner(
                         arrival,
                         arrival.verdict(arrival.rule().borrowing(after.ends().keySet()), after),
                         after);
+    }
+
+    /** The ends of parents with periods of their own that run no more in this one, although their first job does. */
+    private Map<JobName, ParentEnd> lastEndsOfOwnPeriods(JoinArrival arrival, JoinPeriod.Range range) {
+        Map<JobName, ParentEnd> ends = new TreeMap<>(arrival.own());
+        ends.keySet()
+                .removeIf(parent -> isOfFormerPeriod(arrival.chain(), arrival.job())
+                        || arrival.chain()
+                                .step(parent)
+                                .flatMap(ChainStep::unit)
+                                .filter(unit -> unit.span().isPresent()
+                                        && jobs.namer().hasPeriodBeyond(parent, range)
+                                        && jobs.namer().isLastIn(parent, unit, range))
+                                .isEmpty());
+        return ends;
+    }
+
+    /** The chain run of the period's last instant starts the job, unless that is past and this is a rerun. */
+    private JoinDecision keepUntilLastInstant(JoinArrival arrival, PeriodJoin join) {
+        periods.put(join);
+        return isLastRerun(arrival, join.range())
+                        && !jobs.graph().isStillDue(arrival.job().name(), join.range())
+                        && succeeded(arrival)
+                ? start(arrival, JoinStarter.byStoredEnds(arrival, join), join)
+                : new JoinDecision(StepState.DEFERRED, StepReason.of(StepReason.LATER_INSTANT));
+    }
+
+    /** For a chain run in which no parent has ended, since their own periods end later. Empty if it has nothing to start. */
+    Optional<JoinDecision> judgeByEarlierEnds(JoinArrival arrival) {
+        OpenChainRun chain = arrival.chain();
+        JobEntry job = arrival.job();
+        return find(chain, job)
+                .filter(join -> !join.joined()
+                        && !isOfFormerPeriod(chain, job)
+                        && job.definition().parents().stream()
+                                .filter(parent -> chain.step(parent).isPresent())
+                                .allMatch(parent -> jobs.namer().hasPeriodBeyond(parent, join.range()))
+                        && join.ends().keySet().containsAll(job.definition().parents())
+                        && completes(chain, job, join.range()))
+                .map(join -> start(arrival, JoinStarter.byStoredEnds(arrival, join), join));
     }
 
     /** Of the ends that are taken over from a round or a shorter period, only that of a parent's last instant counts. */
@@ -239,6 +283,7 @@ record PeriodJoiner(
         Map<JobName, ParentEnd> ends = new TreeMap<>(join.ends());
         ends.keySet()
                 .removeIf(parent -> !arrival.own().containsKey(parent)
+                        && !jobs.namer().hasPeriodBeyond(parent, join.range())
                         && timesThrough(parent, join.range()).entrySet().stream()
                                 .anyMatch(root -> jobs.graph().isStillDue(root.getKey(), root.getValue())));
         return PeriodJoin.empty(arrival.job().job(), join.range(), join.date())
