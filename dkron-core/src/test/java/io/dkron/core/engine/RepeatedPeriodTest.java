@@ -57,6 +57,23 @@ class RepeatedPeriodTest {
         assertThat(pipeline.repair(2, 8)).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void anIndependentDailyParentJoinsTheWeekWithItsRunOfSunday(int hour) {
+        pipeline.days.runs.save("rates", daily(hour));
+        pipeline.days.runs.save("left", "'needs':[{'job':'rates'},{'job':'join'}]");
+        pipeline.days.failing.add("rates 03-06");
+        pipeline.until(16, 12);
+        pipeline.repair(2, 15);
+
+        assertThat(pipeline.processes)
+                .filteredOn(run -> run.job().equals("left"))
+                .extracting(run -> run.day() + " " + run.inputs().get("rates"))
+                .startsWith("03-08 " + pipeline.lastResult("rates", 8), "03-15 " + pipeline.lastResult("rates", 15))
+                .allMatch(run -> run.equals("03-08 " + pipeline.lastResult("rates", 8))
+                        || run.equals("03-15 " + pipeline.lastResult("rates", 15)));
+    }
+
     @Test
     void aPlanDoesNotPromiseThatSuchAJobFollows() {
         pipeline.days.runs.save("left", "'needs':[{'job':'extract'},{'job':'join'}]");

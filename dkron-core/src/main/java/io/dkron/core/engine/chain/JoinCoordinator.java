@@ -15,6 +15,7 @@ import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
@@ -116,7 +117,7 @@ final class JoinCoordinator {
                 && alone.state() != StepState.WAITING
                 && !alone.ends().isEmpty()
                 && !alone.reason().code().equals(StepReason.CANCELLED);
-        if (repeatsEarlierInstant(chain, job, alone)) {
+        if (bringsEarlierInstant(chain, job, alone)) {
             return new JoinDecision(StepState.DEFERRED, StepReason.of(StepReason.LATER_INSTANT));
         } else if (job.definition().isSet(JobFields.JOIN_PERIOD)
                 && alone.state() == StepState.DEFERRED
@@ -140,18 +141,20 @@ final class JoinCoordinator {
     }
 
     /** Below a join by period, a job's work is that period. It must not complete it with another parent's result for an earlier instant. */
-    private boolean repeatsEarlierInstant(OpenChainRun chain, JobEntry job, JoinRule.Verdict alone) {
+    private boolean bringsEarlierInstant(OpenChainRun chain, JobEntry job, JoinRule.Verdict alone) {
         ChainRun run = chain.run();
-        if (!run.isRerun()
-                || alone.state() != StepState.READY
+        if (!(alone.state() == StepState.READY || alone.spansChainRuns())
                 || !needsAllOfSeveral(job)
                 || job.definition().isSet(JobFields.JOIN_PERIOD)
-                || jobs.namer().axisOf(job.job()).periodic().isEmpty()) {
+                || jobs.namer().axisOf(job.job()).periodic().isEmpty()
+                || (alone.spansChainRuns() && roundsOf(job, jobs.namer()).isEmpty())) {
             return false;
         }
+        // Runs by hand ahead of the schedule join each other.
         return chains.unitOf(chain, job)
                 .span()
-                .filter(period -> !jobs.graph().isStillDue(job.name(), period)
+                .filter(period -> (run.origin().trigger() == Trigger.SCHEDULE
+                                || (run.isRerun() && !jobs.graph().isStillDue(job.name(), period)))
                         && !byPeriod.completes(chain, job, period)
                         && alone.ends().keySet().stream()
                                 .flatMap(parent -> chain.step(parent).flatMap(ChainStep::unit).stream())
