@@ -3,6 +3,7 @@ package io.dkron.core.chain;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.job.Need;
 import java.time.Instant;
 import java.util.Collections;
@@ -95,6 +96,7 @@ public record ChainStep(
     /**
      * Whether this parent's step is for a later period than that step of a join, which then must not use it. That happens if the join
      * has periods, and needs the earlier parent of an overnight round both through that round and by another path.
+     * It also happens if the parent's own period ends later, as a week can at the end of a month.
      */
     public boolean isTooLateFor(ChainStep step) {
         return step.unit().filter(this::isTooLateFor).isPresent();
@@ -102,8 +104,15 @@ public record ChainStep(
 
     public boolean isTooLateFor(WorkUnit join) {
         return join.span()
-                .flatMap(period -> unit().filter(own -> own.isAfter(period)))
+                .flatMap(period -> unit().filter(own -> own.isAfter(period) || endsAfter(own, period)))
                 .isPresent();
+    }
+
+    /** A run by hand ahead of its period's last instant has only the results of its own time. */
+    private boolean endsAfter(WorkUnit own, JoinPeriod.Range period) {
+        return own.span().isPresent()
+                && !own.at().isBefore(period.until())
+                && run.filter(early -> early.startedAt().isBefore(own.at())).isEmpty();
     }
 
     /** Whether it was not reached since something went wrong above it. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs below a join by period whose own periods or parents do not line up with it. March 2026 ends on a Tuesday. */
@@ -68,6 +69,46 @@ class StackedPeriodTest {
 
         assertThat(published()).containsExactly("03-31 03-29");
         assertThat(pipeline.repair(23, 31)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void aRepairOfItsLastDayGivesTheMonthNoWeekOfTheNext(boolean needsDay, boolean expired) {
+        create("week", needsDay ? ",{'job':'extract'}" : "", "month");
+        pipeline.days.failing.add("extract 03-31");
+        untilApril(7);
+        if (expired) {
+            new StoreEditor(pipeline.bench).expireChainRuns();
+        }
+
+        pipeline.repair(23, 36);
+
+        assertThat(published()).containsExactly("03-31 03-29");
+        assertThat(pipeline.repair(23, 36)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 7})
+    void aFailedMonthIsRepairedWithItsLastWeekAfterItsChainRunHasExpired(int dayInApril) {
+        create("week", "", "month");
+        pipeline.days.failing.add("publish 03-31");
+        untilApril(dayInApril);
+        new StoreEditor(pipeline.bench).expireChainRuns();
+
+        pipeline.repair(23, 31);
+
+        assertThat(published()).containsExactly("03-31 03-29", "03-31 03-29");
+    }
+
+    @Test
+    void aWeekOfTheNextMonthDoesNotStandInForAFailedOne() {
+        create("week", "", "month");
+        pipeline.days.failing.addAll(List.of("join 03-29", "extract 03-31"));
+        untilApril(7);
+
+        assertThat(pipeline.repair(31, 31)).containsExactly("extract 03-31", "join 04-05");
+        assertThat(pipeline.repair(23, 31)).containsExactly("join 03-29", "publish 03-31");
+        assertThat(published()).containsExactly("03-31 03-29");
     }
 
     @Test
