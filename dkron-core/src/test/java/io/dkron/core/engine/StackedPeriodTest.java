@@ -111,13 +111,18 @@ class StackedPeriodTest {
         assertThat(published()).containsExactly("03-31 03-29");
     }
 
-    @Test
-    void aBackfillRunsTheMonthOnce() {
+    @ParameterizedTest
+    @ValueSource(ints = {29, 30, 31})
+    void eachBackfillRunsTheMonthOnce(int lastDay) {
         pipeline.bench.now = march(31, 12);
         create("week", "", "month");
         pipeline.during(() -> pipeline.backfill("extract", 23, 31, "'chain':true"));
-
         assertThat(published()).containsExactly("03-31 03-29");
+
+        pipeline.during(() -> pipeline.backfill("extract", 22, lastDay, "'chain':true"));
+
+        assertThat(published()).containsExactly("03-31 03-29", "03-31 03-29");
+        assertThat(pipeline.repair(23, 31)).isEmpty();
     }
 
     @ParameterizedTest

@@ -125,7 +125,7 @@ record PeriodJoiner(
         if (!completes(arrival.chain(), arrival.job(), range)) {
             Map<JobName, ParentEnd> last = lastEndsOfOwnPeriods(arrival, range);
             if (!last.isEmpty()) {
-                return keepUntilLastInstant(arrival, collector.withOwn(arrival.job(), before, last));
+                return keepUntilLastInstant(arrival, collector.withOwn(arrival.job(), before, last), last.keySet());
             }
             periods.put(before); // so that it is missed if the last instant never ends
             // A step for an earlier day would get its own date with the period's results.
@@ -166,11 +166,13 @@ record PeriodJoiner(
     }
 
     /** The chain run of the period's last instant starts the job, unless that is past and this is a rerun. */
-    private JoinDecision keepUntilLastInstant(JoinArrival arrival, PeriodJoin join) {
+    private JoinDecision keepUntilLastInstant(JoinArrival arrival, PeriodJoin join, Set<JobName> finished) {
         periods.put(join);
-        return isLastRerun(arrival, join.range())
-                        && !jobs.graph().isStillDue(arrival.job().name(), join.range())
-                        && succeeded(arrival)
+        // The later instants of a backfill matter only if they bring the end of another parent.
+        boolean isLast = finished.containsAll(arrival.own().keySet())
+                ? arrival.run().isRerun()
+                : isLastRerun(arrival, join.range());
+        return isLast && !jobs.graph().isStillDue(arrival.job().name(), join.range()) && succeeded(arrival)
                 ? start(arrival, JoinStarter.byStoredEnds(arrival, join), join)
                 : new JoinDecision(StepState.DEFERRED, StepReason.of(StepReason.LATER_INSTANT));
     }
