@@ -231,6 +231,11 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
                         .anyMatch(join -> axisOf(join).awaitsOpener(join));
     }
 
+    /** Whether the job is at or below a join by period. */
+    public boolean hasPeriods(Job job) {
+        return axisOf(job).periodic().isPresent();
+    }
+
     /** Whether one of the job's own periods goes on beyond this one, as a week can at the end of a month. */
     public boolean hasPeriodBeyond(JobName job, JoinPeriod.Range period) {
         return graph.jobs()

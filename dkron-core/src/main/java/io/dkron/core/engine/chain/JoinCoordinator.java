@@ -146,7 +146,7 @@ final class JoinCoordinator {
         if (!(alone.state() == StepState.READY || alone.spansChainRuns())
                 || !needsAllOfSeveral(job)
                 || job.definition().isSet(JobFields.JOIN_PERIOD)
-                || jobs.namer().axisOf(job.job()).periodic().isEmpty()
+                || !jobs.namer().hasPeriods(job.job())
                 || (alone.spansChainRuns() && roundsOf(job, jobs.namer()).isEmpty())) {
             return false;
         }
