@@ -10,8 +10,11 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -23,6 +26,15 @@ import java.util.stream.Stream;
  * its threads until it is collected. Thread-safe.
  */
 final class RecoveringHttpClient {
+    private static final long IDLE_SECONDS = 10;
+
+    private final ExecutorService senders = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            RecoveringHttpClient::newSender);
     private final Supplier<HttpClient> factory;
     private HttpClient current;
 
@@ -58,14 +70,32 @@ final class RecoveringHttpClient {
         }
     }
 
-    <T> Call<T> send(HttpRequest request, BodyHandler<T> handler) throws IOException {
+    /**
+     * The JDK's {@code sendAsync} delivers responses in the common pool. An application that keeps that pool busy would
+     * stop its worker's polls, and lose its runs. Cancelling the response aborts the request.
+     */
+    <T> Call<T> send(HttpRequest request, BodyHandler<T> handler) {
         HttpClient client = client();
-        try {
-            return new Call<>(client, client.sendAsync(request, handler));
-        } catch (RejectedExecutionException e) {
-            discard(client);
-            throw new IOException("the HTTP client has ended", e);
-        }
+        CompletableFuture<HttpResponse<T>> response = new CompletableFuture<>();
+        Future<?> sending = senders.submit(() -> {
+            try {
+                response.complete(client.send(request, handler));
+            } catch (IOException | InterruptedException | RuntimeException | Error e) {
+                response.completeExceptionally(e);
+            }
+        });
+        var unused = response.whenComplete((answer, failure) -> {
+            if (response.isCancelled()) {
+                sending.cancel(true);
+            }
+        });
+        return new Call<>(client, response);
+    }
+
+    private static Thread newSender(Runnable work) {
+        Thread thread = new Thread(null, work, "dkron-client-request", 0, false);
+        thread.setDaemon(true);
+        return thread;
     }
 
     private static boolean isFatal(Throwable failure) {
