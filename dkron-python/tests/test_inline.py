@@ -3,7 +3,7 @@
 import asyncio
 import contextlib
 import functools
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta, timezone
 
 import pytest
 
@@ -66,7 +66,7 @@ def test_a_declaration_that_cannot_work_is_refused_at_once(app):
         ([1], {"key": "a/b"}, "the key of a task"),
         ([1], {"key": 17}, "the key of a task"),
         ([1], {"at": datetime.now()}, "no time zone"),
-        ([1], {"at": datetime.now(timezone.utc), "delay": 1}, "either"),
+        ([1], {"at": datetime.now(UTC), "delay": 1}, "either"),
         ([1], {"delay": "soon"}, "no duration"),
     ],
 )
@@ -91,6 +91,20 @@ def test_delay_names_the_arguments_where_it_can(app):
         payloads = [handle.wait()["value"] for handle in handles]
 
     assert payloads == ['[{"order": [1, 2]}]', "[[1]]", '[{"order": 1, "copies": 2}]']
+
+
+def test_a_function_can_name_types_that_only_the_type_checker_imports(app):
+    calls = []
+
+    @app.task
+    def invoice(order: Order) -> Receipt:  # noqa: F821
+        calls.append(order)
+
+    with app.inline():
+        invoice.delay(7)
+        with pytest.raises(TypeError, match=r"do not fit invoice\(order: .?Order"):
+            invoice.delay(wrong=7)
+    assert calls == [7]
 
 
 def test_inline_tasks_keep_keys_delays_and_cancellations(app):
@@ -145,7 +159,7 @@ def test_a_job_runs_inline_with_the_given_instant_parameters_and_parents(app):
         return {"day": run.scheduled_date, **run.params, **run.parent_result("find")}
 
     with app.inline() as inline:
-        at = datetime(2026, 1, 2, 20, tzinfo=timezone.utc)
+        at = datetime(2026, 1, 2, 20, tzinfo=UTC)
         result = inline.run_job(report, at=at, params={"dry": True}, parents={"find": {"n": "1"}})
 
     assert result == {"day": "2026-01-03", "limit": "5", "dry": "true", "n": "1"}

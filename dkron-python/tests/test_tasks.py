@@ -1,7 +1,7 @@
 """Adding, replacing and cancelling tasks."""
 
 import json
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import pytest
 import urllib3
@@ -28,7 +28,7 @@ def test_a_known_key_changes_nothing_unless_it_is_replaced(shared):
 
 def test_a_cancelled_or_unknown_task_ends_the_wait(shared):
     queue = shared.app.queue("echo")
-    handle = queue.schedule(at=datetime.now(timezone.utc) + timedelta(days=1))
+    handle = queue.schedule(at=datetime.now(UTC) + timedelta(days=1))
 
     queue.cancel(handle.key)
 

@@ -14,7 +14,7 @@ import traceback
 import urllib.error
 import urllib.request
 from collections.abc import Callable
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 Json = dict[str, Any]
@@ -31,7 +31,7 @@ class RetryAtError(Exception):
 
     def __init__(self, message: str, at: datetime) -> None:
         super().__init__(message)
-        self.at = at.astimezone(timezone.utc)
+        self.at = at.astimezone(UTC)
 
 
 def encode_result(result: Json) -> Json:

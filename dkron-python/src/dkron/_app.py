@@ -7,7 +7,7 @@ import re
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, ExitStack, contextmanager
-from typing import Any, ParamSpec, TypeVar, overload
+from typing import Any, overload
 
 from dkron._functions import Job, Task, declaration
 from dkron._http import FailoverClient
@@ -19,9 +19,7 @@ from dkron._settings import Settings
 from dkron._tasks import TaskBackend, TaskQueue
 from dkron._values import Duration, seconds
 
-P = ParamSpec("P")
-R = TypeVar("R")
-Interceptor = Callable[[Run], AbstractContextManager[object]]
+type Interceptor = Callable[[Run], AbstractContextManager[object]]
 
 # A server's own default of 10 would leave the slots of larger workers idle.
 _MAX_PARALLEL = 500
@@ -50,17 +48,17 @@ class App:
         self._backend: TaskBackend | None = None
 
     @overload
-    def job(self, schedule: Callable[P, R], /) -> Job[P, R]: ...
+    def job[**P, R](self, schedule: Callable[P, R], /) -> Job[P, R]: ...
 
     @overload
-    def job(self, schedule: str | None = None, **fields: object) -> Callable[[Callable[P, R]], Job[P, R]]: ...
+    def job[**P, R](self, schedule: str | None = None, **fields: object) -> Callable[[Callable[P, R]], Job[P, R]]: ...
 
     def job(self, schedule: Callable[..., object] | str | None = None, **fields: object) -> object:
         """Declares a function without arguments as a job. The options are job fields."""
         if callable(schedule):
             return self.job()(schedule)
 
-        def declare(function: Callable[P, R]) -> Job[P, R]:
+        def declare[**P, R](function: Callable[P, R]) -> Job[P, R]:
             name = self._new_name(fields.get("name") or function.__name__)
             job = Job(name, function, declaration(self.name, name, {**fields, "name": name, "schedule": schedule}))
             job.bind(None)
@@ -70,10 +68,10 @@ class App:
         return declare
 
     @overload
-    def task(self, function: Callable[P, R], /) -> Task[P, R]: ...
+    def task[**P, R](self, function: Callable[P, R], /) -> Task[P, R]: ...
 
     @overload
-    def task(self, /, **fields: object) -> Callable[[Callable[P, R]], Task[P, R]]: ...
+    def task[**P, R](self, /, **fields: object) -> Callable[[Callable[P, R]], Task[P, R]]: ...
 
     def task(self, function: Callable[..., object] | None = None, /, **fields: object) -> object:
         """Declares a function for tasks. The options are job fields, and `parallel`, `rate` and `limit`."""
@@ -81,7 +79,7 @@ class App:
             raise TypeError("write parallel, rate and limit as options of their own, not in tasks")
         policy = {"parallel": _MAX_PARALLEL} | {k: fields.pop(k) for k in ("parallel", "rate", "limit") if k in fields}
 
-        def declare(function: Callable[P, R]) -> Task[P, R]:
+        def declare[**P, R](function: Callable[P, R]) -> Task[P, R]:
             name = self._new_name(fields.get("name") or function.__name__)
             task = Task(self, name, function, declaration(self.name, name, {**fields, "name": name, "tasks": policy}))
             self.functions[name] = task

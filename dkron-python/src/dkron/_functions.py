@@ -2,16 +2,14 @@
 
 import functools
 import inspect
+from annotationlib import Format
 from collections.abc import Callable, Mapping
 from datetime import date, datetime, timedelta
-from typing import Any, Generic, ParamSpec, TypeVar
+from typing import Any
 
 from dkron._run import full_name
 from dkron._tasks import TaskHandle, TaskOwner, TaskQueue
 from dkron._values import Json, duration_text, in_utc
-
-P = ParamSpec("P")
-R = TypeVar("R")
 
 _DURATIONS = {"timeout", "retry_delay", "retry_max_delay", "lost_after", "chain_timeout", "queue_timeout"}
 _CELERY_OPTIONS = {
@@ -26,7 +24,7 @@ _CELERY_OPTIONS = {
 }
 
 
-class Job(Generic[P, R]):
+class Job[**P, R]:
     """A function that Dkron runs. Calling it directly only calls the function."""
 
     def __init__(self, name: str, function: Callable[P, R], declaration: Json) -> None:
@@ -36,7 +34,7 @@ class Job(Generic[P, R]):
         self.name = name
         self.function = function
         self.declaration = declaration
-        self._signature = inspect.signature(function, follow_wrapped=False)
+        self._signature = _signature(function, follow_wrapped=False)
 
     def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
         return self.function(*args, **kwargs)
@@ -52,7 +50,7 @@ class Job(Generic[P, R]):
         return functools.partial(self.function, *args, **kwargs)
 
 
-class Task(Job[P, R], TaskQueue):
+class Task[**P, R](Job[P, R], TaskQueue):
     """A function that runs once for each task that is added."""
 
     def __init__(self, owner: TaskOwner, name: str, function: Callable[P, R], declaration: Json) -> None:
@@ -62,7 +60,7 @@ class Task(Job[P, R], TaskQueue):
     def delay(self, *args: P.args, **kwargs: P.kwargs) -> TaskHandle:
         """Adds a task that is due now, with these arguments. Their names are sent too, so their order may change."""
         # A decorator may pass arguments of its own, so the signature below it counts only if nothing else will do.
-        for signature in (self._signature, inspect.signature(self.function)):
+        for signature in (self._signature, _signature(self.function, follow_wrapped=True)):
             kinds = {name: parameter.kind for name, parameter in signature.parameters.items()}
             names = list(kinds)[: len(args)]
             if [kinds[name] for name in names] == [inspect.Parameter.POSITIONAL_OR_KEYWORD] * len(args):
@@ -73,6 +71,11 @@ class Task(Job[P, R], TaskQueue):
 
     def _check(self, payload: object) -> None:
         self.bind(payload)
+
+
+def _signature(function: Callable[..., object], follow_wrapped: bool) -> inspect.Signature:
+    # Evaluating the annotations would fail for a type that is imported only for the type checker.
+    return inspect.signature(function, follow_wrapped=follow_wrapped, annotation_format=Format.STRING)
 
 
 def declaration(app: str, name: str, fields: Mapping[str, object]) -> Json:

@@ -6,14 +6,14 @@ import random
 import ssl
 import time
 from collections.abc import Iterator, Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 import urllib3
 
 from dkron._errors import ApiError, UnavailableError
 from dkron._settings import Settings
 
-Body: TypeAlias = Any
+type Body = Any
 
 REQUEST_TIMEOUT = 10.0
 _CONNECT_TIMEOUT = 3.0
@@ -114,7 +114,7 @@ def _tls_context(settings: Settings) -> ssl.SSLContext | None:
         context = ssl.create_default_context(cafile=settings.ca_file)
     except OSError as error:
         raise ValueError(f"DKRON_TRUSTED_CA_FILE: {settings.ca_file} has no certificates in PEM: {error}") from error
-    # Since Python 3.13 the default refuses authorities without a key usage, which the other clients accept.
+    # The default refuses authorities without a key usage, which the other clients accept.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     return context
 

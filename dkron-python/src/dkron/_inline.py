@@ -6,7 +6,7 @@ import itertools
 import json
 import math
 from collections.abc import Callable, Mapping, Sequence
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 from zoneinfo import ZoneInfo
 
@@ -14,7 +14,7 @@ from dkron._errors import ApiError
 from dkron._invocation import Outcome, invoke
 from dkron._run import Run, full_name
 from dkron._tasks import NewTask, TaskBackend, TaskStatus
-from dkron._values import Json, in_utc, parse_time, text_of
+from dkron._values import Json, in_utc, text_of
 
 if TYPE_CHECKING:
     from dkron._app import App
@@ -25,7 +25,7 @@ _MAX_RESULT = 4 << 10
 class InlineBackend(TaskBackend):
     """Keeps keys, payloads, retries and results as a server does. It has no timeouts, pauses, rates or partitions."""
 
-    def __init__(self, app: "App", propagate: bool) -> None:
+    def __init__(self, app: App, propagate: bool) -> None:
         self._app = app
         self._propagate = propagate
         self._ids = itertools.count(1)
@@ -42,7 +42,7 @@ class InlineBackend(TaskBackend):
             self._delayed[name, task.key] = task
         for task in added:
             at = task.fields.get("at")
-            if "in" not in task.fields and (at is None or parse_time(at) <= datetime.now(timezone.utc)):
+            if "in" not in task.fields and (at is None or datetime.fromisoformat(at) <= datetime.now(UTC)):
                 self._run_task(name, task.key)
         return created
 
@@ -101,8 +101,8 @@ class InlineBackend(TaskBackend):
 
     def _attempts(self, name: str, at: datetime | None, fields: Json) -> tuple[Outcome, int]:
         declared = self._declaration(name)
-        instant = in_utc(at or datetime.now(timezone.utc))
-        zone = ZoneInfo(declared["timezone"]) if declared.get("timezone") else timezone.utc
+        instant = in_utc(at or datetime.now(UTC))
+        zone = ZoneInfo(declared["timezone"]) if declared.get("timezone") else UTC
         grant = fields | {
             "job": full_name(self._app.name, name),
             "run_id": str(next(self._ids)),

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from dkron._app import App
 
 # Calls a function, and awaits its value if it is async.
-Caller = Callable[[Callable[[], object]], object]
+type Caller = Callable[[Callable[[], object]], object]
 
 
 @dataclass(frozen=True)
@@ -22,7 +22,7 @@ class Outcome:
     failure: BaseException | None = None
 
 
-def invoke(app: "App", name: str, run: Run, call: Caller) -> Outcome:
+def invoke(app: App, name: str, run: Run, call: Caller) -> Outcome:
     """An interceptor that swallows a failure makes no success."""
     failure: BaseException | None = RuntimeError("an interceptor has suppressed the failure of another one")
     report: Json = {}
@@ -39,7 +39,7 @@ def invoke(app: "App", name: str, run: Run, call: Caller) -> Outcome:
     return Outcome({"state": "success"} | report) if failure is None else _failed(failure)
 
 
-def _call(app: "App", name: str, run: Run, call: Caller) -> object:
+def _call(app: App, name: str, run: Run, call: Caller) -> object:
     if name not in app.functions:
         raise LookupError(f"the code of {app.name} has no function {name}")
     returned = call(app.functions[name].bind(run.payload))

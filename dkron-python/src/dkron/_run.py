@@ -6,10 +6,10 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from datetime import date, datetime
 
-from dkron._values import Json, parse_time
+from dkron._values import Json
 
-_own_run: ContextVar["Run"] = ContextVar("dkron_run")
-_process_runs: list["Run"] = []
+_own_run: ContextVar[Run] = ContextVar("dkron_run")
+_process_runs: list[Run] = []
 
 
 class Run:
@@ -31,7 +31,7 @@ class Run:
     @property
     def scheduled_at(self) -> datetime:
         """The time that the run is for, in UTC. Retries and backfills get the same, however late they run."""
-        return parse_time(self._grant["scheduled_at"])
+        return datetime.fromisoformat(self._grant["scheduled_at"])
 
     @property
     def scheduled_date(self) -> date:
@@ -41,7 +41,7 @@ class Run:
     @property
     def previous_scheduled_at(self) -> datetime | None:
         previous = self._grant.get("previous_scheduled_at")
-        return parse_time(previous) if previous else None
+        return datetime.fromisoformat(previous) if previous else None
 
     @property
     def payload(self) -> object:

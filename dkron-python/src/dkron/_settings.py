@@ -15,7 +15,7 @@ class Settings:
     version: str = ""
 
     @staticmethod
-    def resolve(servers: str | Sequence[str], token: str, ca_file: str, version: str) -> "Settings":
+    def resolve(servers: str | Sequence[str], token: str, ca_file: str, version: str) -> Settings:
         """Takes what is empty from the environment. Raises ValueError for a wrong value."""
         given = servers or os.environ.get("DKRON_SERVERS") or "http://127.0.0.1:8080"
         addresses = [each.strip().rstrip("/") for each in (given.split(",") if isinstance(given, str) else given)]

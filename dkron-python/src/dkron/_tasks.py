@@ -84,7 +84,7 @@ class TaskStatus:
     error: str = ""
 
     @staticmethod
-    def of(task: Json) -> "TaskStatus":
+    def of(task: Json) -> TaskStatus:
         return TaskStatus(**{name: task[name] for name in TaskStatus.__dataclass_fields__ if name in task})
 
 

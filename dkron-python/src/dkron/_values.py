@@ -3,14 +3,14 @@
 import json
 import re
 from collections.abc import Mapping
-from datetime import date, datetime, timedelta, timezone
+from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 from pathlib import PurePath
 from typing import Any
 from uuid import UUID
 
-Json = dict[str, Any]
-Duration = timedelta | float | str
+type Json = dict[str, Any]
+type Duration = timedelta | float | str
 
 MAX_RESULT = 32 << 10
 
@@ -38,20 +38,14 @@ def duration_text(duration: Duration) -> str:
 def in_utc(time: datetime) -> datetime:
     # A guess would be wrong by hours for either datetime.now() or datetime.utcnow().
     if time.utcoffset() is None:
-        raise ValueError(f"the time {time} has no time zone; use one such as datetime.now(timezone.utc)")
-    return time.astimezone(timezone.utc)
+        raise ValueError(f"the time {time} has no time zone; use one such as datetime.now(UTC)")
+    return time.astimezone(UTC)
 
 
 def due_time(at: datetime | None, delay: Duration) -> datetime:
     if at is not None and delay:
         raise ValueError("give either at or delay")
-    return datetime.now(timezone.utc) + timedelta(seconds=seconds(delay)) if at is None else in_utc(at)
-
-
-def parse_time(text: str) -> datetime:
-    """Python 3.10 reads neither Z nor fractions with other than three or six digits."""
-    plain = re.sub(r"\.(\d+)", lambda fraction: "." + fraction[1][:6].ljust(6, "0"), text.replace("Z", "+00:00"))
-    return datetime.fromisoformat(plain)
+    return datetime.now(UTC) + timedelta(seconds=seconds(delay)) if at is None else in_utc(at)
 
 
 def text_of(value: object) -> str:

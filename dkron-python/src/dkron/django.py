@@ -5,7 +5,7 @@ import os
 import threading
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
-from typing import Any, TypeAlias
+from typing import Any
 
 import django  # type: ignore[import-not-found]
 from asgiref.sync import SyncToAsync, async_to_sync  # type: ignore[import-not-found]
@@ -18,7 +18,7 @@ from dkron._errors import DkronError, NoRetryError
 from dkron._invocation import awaited
 from dkron._run import Run
 
-Connection: TypeAlias = Any
+type Connection = Any
 
 
 class DjangoApp(App):

@@ -5,7 +5,7 @@ import os
 import pathlib
 import sys
 import threading
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 from worker import Json, NoRetryError, RetryAtError, Worker
 
@@ -27,7 +27,7 @@ def flaky(run: Json, stop: threading.Event) -> str:
 
 def choosy(run: Json, stop: threading.Event) -> str:
     if run["attempt"] == 1:
-        raise RetryAtError("busy", datetime.now(timezone.utc))
+        raise RetryAtError("busy", datetime.now(UTC))
     raise NoRetryError("hopeless")
 
 
