@@ -1,13 +1,13 @@
-ARG BASE=docker.io/library/debian:bookworm-slim
+ARG BASE=docker.io/library/debian:trixie-slim
 
 FROM $BASE AS java
-RUN apt-get update && apt-get -y install --no-install-recommends default-jre-headless ca-certificates curl procps \
+RUN apt-get update && apt-get -y install --no-install-recommends openjdk-25-jre-headless ca-certificates curl procps \
     && rm -rf /var/lib/apt/lists/*
 
 FROM java AS build
-RUN apt-get update && apt-get -y install --no-install-recommends default-jdk-headless maven unzip git
+RUN apt-get update && apt-get -y install --no-install-recommends openjdk-25-jdk-headless maven unzip git
 COPY . /src
-RUN cd /src && mvn -B -q -Dfast -Dmaven.test.skip -pl liberty -am package
+RUN bash -c '. /src/tools/packages.sh && use_current_maven && cd /src && mvn -B -q -Dfast -Dmaven.test.skip -pl liberty -am package'
 
 FROM java
 LABEL org.opencontainers.image.version=1.0.0

@@ -19,8 +19,6 @@ updates:
         update-types: [version-update:semver-major]
       - dependency-name: "org.eclipse.microprofile*"
         update-types: [version-update:semver-major]
-      # Newer versions need JDK 21.
-      - dependency-name: com.google.errorprone:error_prone_core
   - package-ecosystem: npm
     directory: /tools/lint
     schedule:

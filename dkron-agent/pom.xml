@@ -164,15 +164,15 @@
                 <artifactId>protobuf-maven-plugin</artifactId>
                 <configuration>
                     <failOnMissingSources>false</failOnMissingSources>
-                    <protocVersion>${version.protobuf}</protocVersion>
-                    <binaryMavenPlugins>
-                        <binaryMavenPlugin>
+                    <protoc>${version.protobuf}</protoc>
+                    <plugins>
+                        <plugin kind="binary-maven">
                             <groupId>io.grpc</groupId>
                             <artifactId>protoc-gen-grpc-java</artifactId>
-                            <version>${version.protoc-gen-grpc}</version>
+                            <version>${version.grpc}</version>
                             <options>@generated=omit</options>
-                        </binaryMavenPlugin>
-                    </binaryMavenPlugins>
+                        </plugin>
+                    </plugins>
                 </configuration>
                 <executions>
                     <execution>

@@ -14,7 +14,7 @@ from portability import allowed_flags
 
 ROOT = Path(__file__).parent.parent
 LAUNCHER = "liberty/src/dist/bin/dkron"
-KEG = "brew/opt/openjdk@17/libexec/openjdk.jdk/Contents/Home"
+KEG = "brew/opt/openjdk@25/libexec/openjdk.jdk/Contents/Home"
 TIMEOUT = 60
 
 # The build lasts until its input ends.
@@ -85,9 +85,9 @@ class CheckoutTest(unittest.TestCase):
         (self.root / "path/mvn").unlink()
         self.assert_ends(self.start(), 1, "brew install maven\n")
         shutil.rmtree(self.root / "brew")
-        self.assert_ends(self.start(), 1, "brew install openjdk@17 maven\n")
-        self.assert_ends(self.start("test"), 1, "brew install openjdk@17 maven\n")
-        self.assert_ends(self.start(LAUNCHER), 1, "brew install openjdk@17")
+        self.assert_ends(self.start(), 1, "brew install openjdk@25 maven\n")
+        self.assert_ends(self.start("test"), 1, "brew install openjdk@25 maven\n")
+        self.assert_ends(self.start(LAUNCHER), 1, "brew install openjdk@25")
         self.assertFalse((self.root / "brewed").exists())
 
     def test_the_launcher_finds_the_jdk_of_homebrew(self) -> None:

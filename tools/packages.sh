@@ -25,16 +25,54 @@ install_build_tools() {
         require_macos_build_tools
         return
     fi
-    local jdk=(java:openjdk-17-jdk-headless javac:openjdk-17-jdk-headless)
+    local jdk=(java:openjdk-25-jdk-headless javac:openjdk-25-jdk-headless)
     [ ! -x "${JAVA_HOME:-/nonexistent}/bin/javac" ] || jdk=()
-    install_packages ${jdk[@]+"${jdk[@]}"} mvn:maven unzip:unzip "$@"
+    install_packages ${jdk[@]+"${jdk[@]}"} mvn:maven unzip:unzip "$@" && use_current_maven
+}
+
+# Puts the Maven that pom.xml names on the PATH if the installed one is older than 3.10, as Debian's is. The old one
+# fetches it, so the user's mirrors and proxies apply.
+use_current_maven() { # not on macOS
+    local version home download
+    [[ $(mvn -B -v 2> /dev/null) =~ Apache\ Maven\ 3\.[0-9]\. ]] || return 0
+    version=$(sed -n 's|.*<version.maven>\(.*\)</version.maven>|\1|p' "$(dirname "${BASH_SOURCE[0]}")/../pom.xml")
+    home=${HOME:?}/.cache/dkron/apache-maven-$version
+    if [ ! -d "$home" ]; then
+        say "the installed Maven is older than 3.10; fetching $version to $home"
+        mkdir -p "${home%/*}"
+        download=$(mktemp -d "$home.XXXXXX")
+        # Of two that fetch at once, the second fails to move its copy, and uses that of the first.
+        (cd "$download" && mvn -B -q --strict-checksums dependency:copy -DoutputDirectory=. \
+            -Dartifact="org.apache.maven:apache-maven:$version:tar.gz:bin" && tar -xzf ./*.tar.gz &&
+            mv -T "${home##*/}" "$home") < /dev/null >&2 || true
+        rm -rf "$download"
+        [ -d "$home" ] || { say "Maven $version could not be fetched; install it, and put it first on the PATH"; return 1; }
+    fi
+    export PATH=$home/bin:$PATH
+}
+
+# Debian has only older versions of Python and Node.js, so these two install nothing.
+require_python() { # not on macOS
+    python3 -c 'import sys; sys.exit(sys.version_info < (3, 15))' 2> /dev/null ||
+        { say "this needs Python 3.15 or newer as python3 on the PATH"; return 1; }
+}
+
+require_node() { # not on macOS
+    node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2> /dev/null ||
+        { say "this needs Node.js 26 or newer, with npm, on the PATH"; return 1; }
+}
+
+# For the simulated disk of the embedded store.
+require_c_compiler() { # not on macOS
+    has cc || apt_install gcc libc6-dev || return
+    cc -std=c23 -E - < /dev/null > /dev/null 2>&1 || { say "this needs a compiler for C23, such as GCC 16, as cc on the PATH"; return 1; }
 }
 
 # Exports JAVA_HOME, since Homebrew's Maven would otherwise use another JDK than the launcher. Installs nothing.
 require_macos_build_tools() {
     local missing=
     if [ -z "${JAVA_HOME:-}" ]; then
-        JAVA_HOME=$(macos_jdk) || missing=' openjdk@17'
+        JAVA_HOME=$(macos_jdk) || missing=' openjdk@25'
     elif [ ! -x "$JAVA_HOME/bin/javac" ]; then
         say "JAVA_HOME is $JAVA_HOME, which holds no JDK; correct it or unset it"
         return 1
@@ -56,7 +94,7 @@ macos_jdk() {
     else
         home=$(/usr/libexec/java_home -F -v 17+ 2> /dev/null) || true
     fi
-    for home in "$home" {"${HOMEBREW_PREFIX:-/opt/homebrew}",/usr/local}/opt/openjdk{@17,@21,@25,}/libexec/openjdk.jdk/Contents/Home; do
+    for home in "$home" {"${HOMEBREW_PREFIX:-/opt/homebrew}",/usr/local}/opt/openjdk{@25,@21,@17,}/libexec/openjdk.jdk/Contents/Home; do
         if [ -n "$home" ] && [ -x "$home/bin/javac" ]; then
             echo "$home"
             return
@@ -85,9 +123,9 @@ apt_install() { # not on macOS
     # command that the caller runs next.
     "${apt[@]}" update < /dev/null >&2 || say "apt-get update failed; trying the package lists as they are"
     local packages=("$@")
-    # Debian 13 has no JDK 17, and its default JDK is newer.
-    if [[ $* = *openjdk-17-* ]] && [[ $(LC_ALL=C apt-cache policy openjdk-17-jdk-headless) != *'Candidate: '[0-9]* ]]; then
-        packages=("${packages[@]/openjdk-17-/default-}")
+    # Debian 12 has no JDK 25. Its default JDK builds and runs Dkron, only without the static checks.
+    if [[ $* = *openjdk-25-* ]] && [[ $(LC_ALL=C apt-cache policy openjdk-25-jdk-headless) != *'Candidate: '[0-9]* ]]; then
+        packages=("${packages[@]/openjdk-25-/default-}")
     fi
     if ! "${apt[@]}" -y -o DPkg::Lock::Timeout=300 install --no-install-recommends "${packages[@]}" < /dev/null > /dev/null; then
         say "the installation failed; run this as root: $manual"

@@ -28,7 +28,7 @@ jobs:
     timeout-minutes: 300
     container:
       # The tests install packages of Debian 12, and create network namespaces, mounts and containers as root.
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v5
@@ -38,10 +38,15 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - name: Install the compilers and Python
+        run: |
+          micromamba create -y -p /opt/tools -c conda-forge openjdk=25 python=3.15 pip gcc=16
+          ln -sf gcc /opt/tools/bin/cc
+          echo /opt/tools/bin >> "$GITHUB_PATH"
       - uses: actions/setup-go@v6
         if: startsWith(matrix.level, 'all ')
         with:
-          go-version: stable
+          go-version-file: dkron-agent/src/test/go/go.mod
           cache: false
       - name: Test
         run: |

@@ -2,6 +2,7 @@ package io.dkron.tests.support;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
@@ -140,7 +141,7 @@ public final class OpenApiValidator {
         }
         Schema schema = schemas.computeIfAbsent(response + "/content/" + escaped(type) + "/schema", this::schema);
         try {
-            return schema.validate(Api.JSON.readTree(body)).stream()
+            return schema.validate(Api.JSON.readTree(body).toString(), InputFormat.JSON).stream()
                     .limit(MAX_REPORTED)
                     .map(error -> error.getInstanceLocation() + ": " + error.getMessage())
                     .toList();

@@ -37,15 +37,15 @@ final class FaultyDisk {
     }
 
     static Path compile(Path into) throws IOException, InterruptedException {
-        assumeTrue(
-                Files.exists(Path.of("/proc/self/fd")) && Files.exists(Path.of("/usr/bin/cc")), "needs Linux and cc");
+        assumeTrue(Files.exists(Path.of("/proc/self/fd")), "needs Linux");
         Path source = into.resolve("faulty-disk.c");
         try (InputStream text = FaultyDisk.class.getResourceAsStream("faulty-disk.c")) {
             Files.copy(text, source);
         }
         Path library = into.resolve("faulty-disk.so");
         Process compiler = new ProcessBuilder(
-                        "/usr/bin/cc",
+                        "cc",
+                        "-std=c23",
                         "-Wall",
                         "-Wextra",
                         "-Werror",
