@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What jgroups-raft 1.1.4.Final does, and why ours does it differently: each test shows a hole in the stock classes. When one
+ * What jgroups-raft 1.1.6.Final does, and why ours does it differently: each test shows a hole in the stock classes. When one
  * of them fails after an update, the hole was closed, and the rule of ours beside it can be looked at again.
  */
 class StockRaftTest {
@@ -175,17 +175,22 @@ class StockRaftTest {
 
     @Test
     void p10ACoordinatorWithAnOldListInstallsALeader() throws Exception {
-        // c was removed: the group is a and b now, and one of two is no majority.
+        // d and e were added: the votes of a and c are no majority of five, and d has an entry that both lack.
+        List<String> five = List.of("a", "b", "c", "d", "e");
         ELECTION election = new ELECTION();
         Node c = new Node("c", memory("c"), List.of("a", "b", "c"), election);
-        Node a = new Node("a", memory("a"), List.of("a", "b"), new ELECTION());
-        a.had(1, "x", "removal");
+        Node a = new Node("a", memory("a"), five, new ELECTION());
+        Node d = new Node("d", memory("d"), five, new ELECTION());
+        a.had(1, "x", "add d", "add e");
+        d.had(1, "x", "add d", "add e", "committed by b, d and e");
         c.had(1, "x");
         nodes.put("c", c);
         nodes.put("a", a);
+        nodes.put("d", d);
         c.begin();
         a.begin();
-        wires.handleView(View.create(c.address, 1, c.address, a.address));
+        d.begin();
+        wires.handleView(View.create(c.address, 1, c.address, a.address, d.address));
 
         await().atMost(10, SECONDS)
                 .untilAsserted(() -> assertThat(a.raft.isLeader()).isTrue());
