@@ -87,7 +87,8 @@
         <version.fabric8>8.0.0</version.fabric8>
         <version.flyway>13.15.0</version.flyway>
         <version.grpc>1.86.0</version.grpc>
-        <version.h2>2.5.252</version.h2>
+        <!-- Behind on purpose: see "Update dependencies" in docs/development.md. -->
+        <version.h2>2.4.240</version.h2>
         <version.rocksdb>11.14.0</version.rocksdb>
         <version.hibernate>7.4.18.Final</version.hibernate>
         <version.httpclient>5.7</version.httpclient>
