@@ -30,6 +30,7 @@ public final class PemParser {
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\\s]+)-----END \\1-----");
     private static final Pattern KEY_BLOCK =
             Pattern.compile("(?s)-----BEGIN ([A-Z ]*PRIVATE KEY|EC PARAMETERS)-----.*?-----END \\1-----");
+    private static final Pattern BLOCK_END = Pattern.compile("-----END [A-Z0-9 ]+-----");
     private static final String PKCS8 = "PRIVATE KEY";
 
     private PemParser() {}
@@ -38,12 +39,20 @@ public final class PemParser {
     public static List<X509Certificate> certificates(byte[] pem) throws CertificateException {
         String text = text(pem);
         // The JDK also reads DER, but fails at a key, and takes a text that begins with "0" for DER.
-        byte[] input = text.contains("-----BEGIN ")
-                ? ("\n" + KEY_BLOCK.matcher(text).replaceAll("")).getBytes(StandardCharsets.ISO_8859_1)
-                : pem;
+        byte[] input = text.contains("-----BEGIN ") ? certificateBlocks(text) : pem;
         return CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(input)).stream()
                 .map(X509Certificate.class::cast)
                 .toList();
+    }
+
+    private static byte[] certificateBlocks(String text) throws CertificateException {
+        String blocks = KEY_BLOCK.matcher(text).replaceAll("");
+        int last = blocks.lastIndexOf("-----BEGIN ");
+        // Java 25 would leave that block out without an error.
+        if (last >= 0 && !BLOCK_END.matcher(blocks).find(last)) {
+            throw new CertificateException("the last block has no END line, so the file is incomplete");
+        }
+        return ("\n" + blocks).getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** The first private key: PKCS #8, PKCS #1 or SEC 1, not encrypted. */

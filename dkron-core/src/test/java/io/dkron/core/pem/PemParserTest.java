@@ -90,8 +90,12 @@ class PemParserTest {
         }
         assertThat(PemParser.certificates(expected.get(0).getEncoded())).containsExactly(expected.get(0));
         assertThat(PemParser.pkcs8Key(key.getBytes(UTF_16LE))).isPresent();
-        assertThatThrownBy(() -> PemParser.certificates((first + second.substring(0, 200)).getBytes(UTF_8)))
-                .isInstanceOf(CertificateException.class);
+        for (int length = "-----BEGIN C".length(); length < second.strip().length(); length++) {
+            byte[] cut = (first + second.substring(0, length)).getBytes(UTF_8);
+            assertThatThrownBy(() -> PemParser.certificates(cut))
+                    .isInstanceOf(CertificateException.class)
+                    .hasMessageContaining("incomplete");
+        }
     }
 
     private static String block(String label, String content) {
