@@ -8,7 +8,6 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 
 /** A call to the API server has failed. The message is for the execution's error. */
@@ -66,9 +65,6 @@ final class ApiException extends Exception {
     }
 
     private static String describe(Throwable root) {
-        if (root instanceof CancellationException) { // by CallInterceptor
-            return "the response was not completed in time";
-        }
         return Objects.requireNonNullElse(
                 root.getMessage(),
                 root instanceof ConnectException

@@ -41,10 +41,19 @@ record CallInterceptor(ClientLogin login, Runnable onRejected, RetryAfterGate th
                     .orTimeout(bodyTimeout.toMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((done, failure) -> {
                         if (!body.done().isDone()) {
-                            body.cancel();
+                            abort(body);
                         }
                     });
         }
+    }
+
+    /** Sets the cause first, because the error that follows a cancellation depends on the version of Java. */
+    private static void abort(AsyncBody body) {
+        body.done()
+                .completeExceptionally(new ApiException(
+                        ApiException.NO_RESPONSE,
+                        "no response from the API server: the response was not completed in time"));
+        body.cancel();
     }
 
     @Override

@@ -36,8 +36,9 @@ final class ShortBody implements HttpResponse.BodySubscriber<byte[]> {
             read.writeBytes(bytes);
         }
         if (read.size() > LONGEST) {
-            subscription.cancel();
+            // In this order, because Java 25 reports the cancellation as an error of its own.
             body.completeExceptionally(new IOException("the answer is longer than " + LONGEST + " bytes"));
+            subscription.cancel();
         }
     }
 
