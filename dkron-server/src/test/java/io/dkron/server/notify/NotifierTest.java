@@ -102,13 +102,9 @@ class NotifierTest {
         later.shutdownNow();
     }
 
+    /** From Java 21 on, a pool does not call an overridden {@code start}, so the factory fails in its place. */
     private static Thread unstartable() {
-        return new Thread() {
-            @Override
-            public synchronized void start() {
-                throw new OutOfMemoryError("unable to create native thread");
-            }
-        };
+        throw new OutOfMemoryError("unable to create native thread");
     }
 
     private Notifier notifier(Duration limit, String... settings) {
@@ -456,7 +452,7 @@ class NotifierTest {
     }
 
     private static GreenMail mailServer(String host) {
-        ServerSetup setup = new ServerSetup(0, host, ServerSetup.PROTOCOL_SMTP);
+        ServerSetup setup = new ServerSetup(0, host, ServerSetup.PROTOCOL_SMTP).startTlsEnabled(false);
         GreenMail mail = new GreenMail(setup);
         mail.start();
         return mail;

@@ -52,7 +52,7 @@ class NotificationsIT {
         hook.createContext("/", NotificationsIT::take);
         hook.setExecutor(THREADS);
         hook.start();
-        mail = new GreenMail(new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP));
+        mail = new GreenMail(new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP).startTlsEnabled(false));
         mail.start();
         server = DkronProcess.in(base)
                 .with(Manual.configFlag(

@@ -18,7 +18,7 @@ class ScriptTest {
     @Test
     void theScriptsPassTheirOwnTests() throws IOException, InterruptedException {
         assumeTrue(hasNode(), "the tests of the scripts are skipped: node is not installed");
-        Process process = new ProcessBuilder(List.of("node", "--test", "src/test/js/"))
+        Process process = new ProcessBuilder(List.of("node", "--test", "--test-reporter=tap", "src/test/js/"))
                 .redirectErrorStream(true)
                 .start();
         process.getOutputStream().close();
