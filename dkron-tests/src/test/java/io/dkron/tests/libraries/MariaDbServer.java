@@ -28,7 +28,7 @@ final class MariaDbServer extends ServerProcess {
 
     @Override
     protected boolean serves() throws SQLException {
-        String url = "jdbc:mariadb://" + machine() + "/dkron?user=dkron&createDatabaseIfNotExist=true";
+        String url = "jdbc:mariadb://" + machine() + "/dkron?user=dkron&createDatabaseIfNotExist=true&sslMode=disable";
         try (Connection connection = DriverManager.getConnection(url)) {
             return !connection.isClosed();
         }

@@ -32,7 +32,8 @@ final class OutboxDatabase implements AutoCloseable {
     OutboxDatabase(String product) throws IOException, SQLException {
         server = product.equals("mariadb") ? new MariaDbServer() : PostgresServers.with("fsync=off");
         server.start();
-        url = "jdbc:" + product + "://" + server.machine() + "/dkron?user=dkron";
+        url = "jdbc:" + product + "://" + server.machine() + "/dkron?user=dkron"
+                + (server instanceof MariaDbServer ? "&sslMode=disable" : "");
         try (InputStream definition = DkronTasks.class.getResourceAsStream("outbox/" + product + ".sql")) {
             execute(new String(definition.readAllBytes(), UTF_8));
         } catch (SQLException e) {
