@@ -101,7 +101,7 @@
         <version.jollyday>2.19.0</version.jollyday>
         <version.jsonb>3.0.4</version.jsonb>
         <version.kafka>4.4.0</version.kafka>
-        <version.keycloak>26.8.4</version.keycloak>
+        <version.keycloak>26.7.3</version.keycloak>
         <version.lettuce>7.9.0.RELEASE</version.lettuce>
         <version.lib-recur>0.17.1</version.lib-recur>
         <version.log4j>2.26.1</version.log4j>
