@@ -52,7 +52,9 @@ class OldestJavaIT {
         Path home = Distribution.home();
         List<Path> shipped;
         try (Stream<Path> all = Files.walk(home)) {
-            shipped = all.filter(file -> Files.isRegularFile(file) && !file.startsWith(home.resolve("wlp")))
+            shipped = all.filter(file -> Files.isRegularFile(file)
+                            && !file.startsWith(home.resolve("wlp"))
+                            && !file.startsWith(home.resolve("cache")))
                     .toList();
         }
         for (Path file : shipped) {
@@ -76,7 +78,7 @@ class OldestJavaIT {
     /** Notes the highest class version of each archive or folder. */
     private static void collect(String parent, String name, InputStream content, Map<String, Integer> versions)
             throws IOException {
-        if (name.matches(".*\\.(jar|war|rar|ear|zip)")) {
+        if (name.matches(".*\\.(jar|war|rar|ear|zip|backend)")) {
             ZipInputStream archive = new ZipInputStream(content); // closing it would close the one around it
             for (ZipEntry entry = archive.getNextEntry(); entry != null; entry = archive.getNextEntry()) {
                 collect(parent + "/" + name, entry.getName(), archive, versions);
