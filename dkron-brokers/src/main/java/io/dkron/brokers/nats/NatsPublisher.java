@@ -113,12 +113,10 @@ public final class NatsPublisher implements Publisher {
 
     private static Connection connect(Options.Builder options, Handshake handshake)
             throws IOException, InterruptedException {
-        try (handshake) {
-            try {
-                return Nats.connect(options.errorListener(handshake).build());
-            } catch (IOException e) {
-                throw new IOException("error connecting to NATS", handshake.reason(e));
-            }
+        try {
+            return Nats.connect(options.errorListener(handshake).build());
+        } catch (IOException e) {
+            throw new IOException("error connecting to NATS", handshake.reason(e));
         }
     }
 }
