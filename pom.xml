@@ -163,7 +163,8 @@
         <version.plugin.dependency>3.11.0</version.plugin.dependency>
         <version.plugin.deploy>3.2.0</version.plugin.deploy>
         <version.plugin.ear>3.4.0</version.plugin.ear>
-        <version.plugin.enforcer>3.8.0</version.plugin.enforcer>
+        <!-- 3.8 does not load on Maven 3.8, whose users need its message. -->
+        <version.plugin.enforcer>3.7.0</version.plugin.enforcer>
         <version.plugin.exec>3.8.1</version.plugin.exec>
         <version.plugin.failsafe>3.7.0</version.plugin.failsafe>
         <version.plugin.flatten>1.10.2</version.plugin.flatten>
