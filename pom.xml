@@ -144,7 +144,6 @@
         <version.playwright>1.66.1</version.playwright>
         <version.postgresql-binaries>19.0.0</version.postgresql-binaries>
         <version.pubsub>1.164.0</version.pubsub>
-        <version.quarkus3>3.33.2</version.quarkus3>
         <version.shedlock>6.10.0</version.shedlock>
         <version.snappy>1.1.10.13</version.snappy>
         <version.tracing-boot3>1.5.12</version.tracing-boot3>

@@ -66,6 +66,6 @@ final class CdiReleases {
 
     /** Produces no bean. The last step of its start waits for the file {@code gate}. */
     static String plain(Framework framework) {
-        return PLAIN + (framework.isQuarkus() ? OBSERVER : LISTENER);
+        return PLAIN + (framework == Framework.QUARKUS ? OBSERVER : LISTENER);
     }
 }

@@ -15,8 +15,7 @@ enum Framework {
     SPRING_BOOT_4("spring-boot", "dkronHealth=UP"),
     SPRING_BOOT_3("spring-boot", "dkronHealth=UP"),
     OPEN_LIBERTY("open-liberty", "transaction=true request=[outer, inner, last] thread=Default Executor"),
-    QUARKUS_4("quarkus", "transaction=true request=[outer, inner, last] thread=executor-thread"),
-    QUARKUS_3("quarkus", "transaction=true request=[outer, inner, last] thread=executor-thread");
+    QUARKUS("quarkus", "transaction=true request=[outer, inner, last] thread=executor-thread");
 
     private static final String ACTUATOR = """
             <dependencies>
@@ -121,10 +120,6 @@ enum Framework {
         return example.equals("spring-boot");
     }
 
-    boolean isQuarkus() {
-        return example.equals("quarkus");
-    }
-
     /** Builds a folder for each release, all in one run of Maven. The values are members of a bean. */
     void build(Path folder, LibraryInstallation libraries, Map<String, String> releases) throws Exception {
         StringBuilder modules = new StringBuilder();
@@ -177,10 +172,6 @@ enum Framework {
             String dependency = MICROMETER.formatted(LibraryInstallation.ofRootPom("version.micrometer"));
             pom = pom.replaceFirst("</dependencies>\\s*<build>", dependency + "$0");
         }
-        if (this == QUARKUS_3) {
-            pom = pom.replaceFirst(
-                    "<quarkus.version>[^<]+", "<quarkus.version>" + LibraryInstallation.ofRootPom("version.quarkus3"));
-        }
         Files.writeString(project.resolve("pom.xml"), pom);
         if (members.contains("@DkronTask")) {
             TaskReleases.addDatabase(this, project);
@@ -206,7 +197,7 @@ enum Framework {
     Application start(Path project, Map<String, String> settings) throws IOException {
         Map<String, String> environment = new HashMap<>(settings);
         List<String> arguments = List.of("-jar", "target/billing.jar");
-        if (isQuarkus()) {
+        if (this == QUARKUS) {
             arguments = List.of("-jar", "target/quarkus-app/quarkus-run.jar");
         } else if (this == OPEN_LIBERTY) {
             Path user = Files.createTempDirectory(project, "usr");

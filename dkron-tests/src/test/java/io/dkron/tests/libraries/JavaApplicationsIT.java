@@ -305,7 +305,7 @@ class JavaApplicationsIT {
 
     @WholeRun
     @ParameterizedTest
-    @EnumSource(names = {"OPEN_LIBERTY", "QUARKUS_4", "QUARKUS_3"})
+    @EnumSource(names = {"OPEN_LIBERTY", "QUARKUS"})
     void cdiStartsTheWorkerLastAndAddsOnlyTheBeansThatAreMissing(Framework framework) throws Exception {
         createToken("beans_" + framework.app());
         framework.build(folder, libraries, Map.of("plain", CdiReleases.plain(framework), "own", CdiReleases.OWN_BEANS));
@@ -338,7 +338,7 @@ class JavaApplicationsIT {
             Application direct = start(framework, "v1");
             assertThat(awaitSuccess("deliver", Instant.EPOCH).output())
                     .as("the payload, as the application's own mapper writes it")
-                    .isEqualTo(framework.isQuarkus() ? "[{\"Price\":19.90}]" : "[{\"price\":19.90}]");
+                    .isEqualTo(framework == Framework.QUARKUS ? "[{\"Price\":19.90}]" : "[{\"price\":19.90}]");
             stop(direct);
 
             String unreachable = "http://127.0.0.1:" + Claims.port();

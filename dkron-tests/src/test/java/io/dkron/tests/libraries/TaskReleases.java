@@ -109,7 +109,7 @@ final class TaskReleases {
         if (framework.isSpring()) {
             addDependencies(project, "org.springframework.boot:spring-boot-starter-jdbc", "org.postgresql:postgresql");
             Files.writeString(properties, "\nspring.datasource.url=${DATABASE_URL}", StandardOpenOption.APPEND);
-        } else if (framework.isQuarkus()) {
+        } else if (framework == Framework.QUARKUS) {
             addDependencies(project, "io.quarkus:quarkus-jdbc-postgresql", "io.quarkus:quarkus-jackson");
             Files.writeString(
                     properties,
