@@ -34,7 +34,7 @@ EXPENSIVE = {
     "StockLibertyIT": r"dkron-(ejb|connectors/adapter)/|.*/(WEB|META)-INF/",
     "ClusterFaultsIT": r"(?!dkron-web/)",
     "ClusterCutsIT": r"(?!dkron-web/)",
-    "UpgradeRoundTripIT": r"(?!dkron-web/)",
+    "RollingUpgradeIT": r"(?!dkron-web/)",
     "KillLoopIT": r"(?!dkron-web/)",
 }
 PACKAGING = ("liberty/", "dkron-ear/")  # runs the expensive tests too

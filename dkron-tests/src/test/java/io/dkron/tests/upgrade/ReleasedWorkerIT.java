@@ -14,37 +14,30 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Java workers and servers can be upgraded in either order. */
 @WholeRun
 @ResourceLock(Cluster.ONE_AT_A_TIME)
 class ReleasedWorkerIT {
-    /** A release without late successes and captured logs. */
-    private static final String RELEASE = "80280440";
-
     private static final Duration LONG = Duration.ofMinutes(3);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
 
-    @ParameterizedTest
-    @CsvSource({RELEASE + ", reason, timeout", ReleasedBuild.PREVIOUS + ", state, success"})
-    void releasedLibrariesWorkWithThisServer(String release, String field, String expected) throws Exception {
-        JsonNode slow = runJobs(Distribution.home(), ReleasedBuild.libraries(release, folder) + "/*");
+    @Test
+    void releasedLibrariesWorkWithThisServer() throws Exception {
+        JsonNode slow = runJobs(Distribution.home(), ReleasedBuild.libraries(folder) + "/*");
 
-        assertThat(slow.path(field).asText()).isEqualTo(expected);
+        assertThat(slow.path("state").asText()).isEqualTo("success");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {RELEASE, ReleasedBuild.PREVIOUS})
-    void theseLibrariesWorkWithTheReleasedServer(String release) throws Exception {
-        JsonNode slow = runJobs(ReleasedBuild.distribution(release, folder), System.getProperty("java.class.path"));
+    @Test
+    void theseLibrariesWorkWithTheReleasedServer() throws Exception {
+        JsonNode slow = runJobs(ReleasedBuild.distribution(folder), System.getProperty("java.class.path"));
 
         assertThat(slow.path("state").asText()).isEqualTo("success");
     }

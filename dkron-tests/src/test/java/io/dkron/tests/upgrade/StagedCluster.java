@@ -19,7 +19,7 @@ import org.awaitility.core.ConditionFactory;
 /**
  * A cluster with a queue, a chain run and a backfill under way. Each of these has one run for each stage. A run appends its
  * stage to a file and waits until the test ends that stage, so every leader, old or new, continues from what the one before
- * it has stored. Jobs run on an agent if the cluster has one.
+ * it has stored. Jobs run on the agent.
  */
 final class StagedCluster implements AutoCloseable {
     private static final int FIRST_YEAR = 2010;
@@ -69,9 +69,7 @@ final class StagedCluster implements AutoCloseable {
 
     void save(String name, String script, String fields) {
         var job = Api.shell(name, "@manually", "cd '" + folder + "'; " + script);
-        job.put("timezone", "UTC")
-                .putObject("tags")
-                .setAll(Api.parse(cluster.agents().isEmpty() ? "{\"server\":\"true:1\"}" : "{\"role\":\"web:1\"}"));
+        job.put("timezone", "UTC").putObject("tags").put("role", "web:1");
         cluster.leader().api().save(job.setAll(Api.parse(fields)));
     }
 
@@ -139,15 +137,7 @@ final class StagedCluster implements AutoCloseable {
         }
     }
 
-    List<String> usedFeatures() {
-        return get("/v1/features")
-                .valueStream()
-                .filter(each -> each.path("in_use").asBoolean())
-                .map(each -> each.path("name").asText())
-                .toList();
-    }
-
-    List<String> executions(String job) {
+    private List<String> executions(String job) {
         return states("/v1/jobs/" + job + "/executions");
     }
 
