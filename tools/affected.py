@@ -1,7 +1,11 @@
 #!/usr/bin/env python3
-"""Chooses the tests that the changes since a commit can affect, for ./test changed.
+"""Chooses the tests that the changes since a commit can affect, for ./test changed and ./test remaining.
 
-    affected.py COMMIT    prints arguments for Maven, one a line, or "nothing"; explains its choice on standard error
+    affected.py COMMIT             prints arguments for Maven, one a line, or "nothing"
+    affected.py --groups COMMIT    prints a line with the GROUPS that are not affected, and then the arguments for Maven
+                                   that leave out only those
+
+Both explain their choice on standard error.
 
 A module's unit tests run if any of its files refers to a changed file, directly or through other files. Integration
 tests see the product from outside, so any change of it runs them all, except those in EXPENSIVE. A change that these
@@ -19,18 +23,23 @@ from pathlib import Path
 INTEGRATION = "dkron-tests"
 
 # Files that no build reads. They affect only the tests that name them.
-DOCUMENT = re.compile(r"(docs|contrib)/.*|[^/]*\.md|LICENSE|Dockerfile|\.dockerignore")
+DOCUMENT = re.compile(r"(docs|contrib)/.*|[^/]*\.md|LICENSE|Dockerfile|\.dockerignore|\.ci/baseline")
+
+STORES = r"dkron-connectors/|dkron-server/.*/(cluster|lease|store)/"
+BROKERS = r"dkron-brokers/|dkron-agent/.*/(executor|plugin)/"
+CONTAINERS = r"dkron-agent/.*/(container|executor|run|journal)/|.*/(Container|Image)\w*\.java"
+KUBERNETES = r"dkron-kubernetes/|dkron-agent/.*/(container|run)/|.*/(Kubernetes|RunTransfer)\w*\.java"
 
 # Integration tests that run only if a changed file of the product, or one that refers to it, has such a path.
 EXPENSIVE = {
-    "StoreClusterIT": r"dkron-connectors/|dkron-server/.*/(cluster|lease|store)/",
-    "StoreExamplesIT": r"dkron-connectors/|dkron-server/.*/(cluster|lease|store)/",
-    "BrokersIT": r"dkron-brokers/|dkron-agent/.*/(executor|plugin)/",
+    "StoreClusterIT": STORES,
+    "StoreExamplesIT": STORES,
+    "BrokersIT": BROKERS,
     "InstallationIT": r"dkron-cli/.*/(launch/|Main\.java)",
     "ContainerRunIT": r"dkron-agent/.*/(container|run|journal)/|.*/(Container|Image)\w*\.java",
-    "ContainerContractIT": r"dkron-agent/.*/(container|executor|run)/|.*/(Container|Image)\w*\.java",
+    "ContainerContractIT": CONTAINERS,
     "ContainerKillIT": r"dkron-agent/.*/(container|run|journal)/",
-    "KubernetesExecutorIT": r"dkron-kubernetes/|dkron-agent/.*/(container|run)/|.*/(Kubernetes|RunTransfer)\w*\.java",
+    "KubernetesExecutorIT": KUBERNETES,
     "StockLibertyIT": r"dkron-(ejb|connectors/adapter)/|.*/(WEB|META)-INF/",
     "ClusterFaultsIT": r"(?!dkron-web/)",
     "ClusterCutsIT": r"(?!dkron-web/)",
@@ -38,6 +47,31 @@ EXPENSIVE = {
     "KillLoopIT": r"(?!dkron-web/)",
 }
 PACKAGING = ("liberty/", "dkron-ear/")  # runs the expensive tests too
+
+
+@dataclass(frozen=True)
+class Group:
+    """Tests that need much installation or time. Both fields are patterns for the start of a path."""
+
+    tests: str  # its test code, below the package of the integration tests
+    triggers: str  # the other files that it tests or reads
+
+    def test_code(self, files: Iterable[str]) -> set[str]:
+        return {path for path in files if re.match(f"{INTEGRATION}/src/test/java/io/dkron/tests/({self.tests})", path)}
+
+
+GROUPS = {
+    "brokers": Group("connect/BrokersIT", BROKERS),
+    "containers": Group("container/", CONTAINERS),
+    "examples": Group(
+        "libraries/(JavaApplicationsIT|Framework)",
+        r"examples/|dkron-(bom|cdi|client|spring-boot-starter|worker|worker-test)/|.*/src/main/.*/worker/",
+    ),
+    "kubernetes": Group("kubernetes/|chart/", KUBERNETES + r"|contrib/(helm|kubernetes)/|dkron-agent/.*/config/"),
+    "stores": Group("cluster/Store(Cluster|Examples)IT", STORES + r"|docs/stores"),
+}
+# Files without Java code whose effect on the groups is known: none, unless a group names them.
+INDEPENDENT = re.compile(r"(examples|dkron-python|\.github|tools/(lint|manual))/.*")
 
 
 @dataclass(frozen=True)
@@ -109,21 +143,54 @@ def readers(changed: Iterable[str], files: Mapping[str, str]) -> set[str]:
     }
 
 
-def select(changed: set[str], files: Mapping[str, str]) -> Selection | str:
-    """The tests to run, or the name of a changed file that can affect all. files: the text of each file, by path."""
+def modules_by_file(changed: set[str], files: Mapping[str, str]) -> dict[str, str]:
     modules = {path.removesuffix("/pom.xml") for path in files if path.endswith("/pom.xml")}
-    module = {path: module_of(path, modules) for path in changed | files.keys()}
-    code = {path for path in changed if not DOCUMENT.fullmatch(path)}
+    return {path: module_of(path, modules) for path in changed | files.keys()}
+
+
+def first_build_file(code: Iterable[str], module: Mapping[str, str]) -> str:
+    """A file that is not in the sources of a module, and so can affect any test; empty if there is none."""
     for path in sorted(code):
         if not module[path] or path.endswith("pom.xml") or not path.startswith(module[path] + "/src/"):
             return path
+    return ""
+
+
+def with_neighbours(code: set[str], files: Mapping[str, str], module: Mapping[str, str]) -> set[str]:
+    """Nothing shows who uses a resource or used a deleted class, so these count as changes of all code beside them."""
+    unknown = {(module[path], is_test_code(path)) for path in code if not (class_name(path) and path in files)}
+    return code | {path for path in files if (module[path], is_test_code(path)) in unknown}
+
+
+def unaffected_groups(changed: set[str], files: Mapping[str, str]) -> list[str]:
+    """The groups whose tests the changes cannot affect; none if that cannot be told."""
+    module = modules_by_file(changed, files)
+    code = {path for path in changed if not (DOCUMENT.fullmatch(path) or INDEPENDENT.fullmatch(path))}
+    if first_build_file(code, module) or any(path.startswith(PACKAGING) for path in code):
+        return []
+    affected = with_users(with_neighbours(code, files, module), users_by_file(files)) | changed
+
+    def is_affected(group: Group) -> bool:
+        tests = group.test_code(files)
+        return (
+            not tests.isdisjoint(affected)
+            or any(re.match(group.triggers, path) for path in affected)
+            or any(Path(document).name in files[test] for document in changed - code for test in tests)
+        )
+
+    return [name for name, group in GROUPS.items() if not is_affected(group)]
+
+
+def select(changed: set[str], files: Mapping[str, str]) -> Selection | str:
+    """The tests to run, or the name of a changed file that can affect all. files: the text of each file, by path."""
+    module = modules_by_file(changed, files)
+    code = {path for path in changed if not DOCUMENT.fullmatch(path)}
+    if build_file := first_build_file(code, module):
+        return build_file
 
     users = users_by_file(files)
     reading = with_users(readers(changed, files), users)
-    # Nothing shows who uses a resource or used a deleted class, so these count as changes of all the code beside them.
-    unknown = {(module[path], is_test_code(path)) for path in code if not (class_name(path) and path in files)}
-    code |= {path for path in files if (module[path], is_test_code(path)) in unknown}
-    affected = with_users(code, users)
+    affected = with_users(with_neighbours(code, files, module), users)
 
     whole = {module[path] for path in affected} | {module[path] for path in reading if not class_name(path)}
     if code:
@@ -152,12 +219,28 @@ def names(paths: Iterable[str]) -> list[str]:
     return sorted({Path(path).stem for path in paths})
 
 
-def main(commit: str) -> None:
+def read_changes(commit: str) -> tuple[set[str], dict[str, str]]:
+    """The paths that differ from the commit, and the text of each file that is no document."""
     new = git("ls-files", "-z", "--others", "--exclude-standard")
     changed = git("diff", "-z", "--name-only", "--no-renames", commit, "--") | new
     present = (Path(path) for path in git("ls-files", "-z") | new if not DOCUMENT.fullmatch(path))
     files = {str(path): path.read_text(errors="replace") for path in present if path.is_file()}
     say(f"files changed since {commit[:12]}: {len(changed)}")
+    return changed, files
+
+
+def print_groups(changed: set[str], files: Mapping[str, str]) -> None:
+    groups = unaffected_groups(changed, files)
+    say("left out, because these changes cannot affect them: " + (", ".join(groups) or "nothing"))
+    print(" ".join(groups))
+    left_out = names(path for name in groups for path in GROUPS[name].test_code(files) if is_test_class(path))
+    if left_out:
+        print("-Dit.test=" + ",!".join(["*IT", *left_out]))
+    if "stores" in groups:
+        print("-Ddkron.tests.skipStores=true")
+
+
+def print_selection(changed: set[str], files: Mapping[str, str]) -> None:
     selection = select(changed, files)
     if isinstance(selection, str):
         say(f"running everything, because {selection} can affect any test")
@@ -181,4 +264,10 @@ def main(commit: str) -> None:
 
 
 if __name__ == "__main__":
-    main(sys.argv[1])
+    match sys.argv[1:]:
+        case ["--groups", base]:
+            print_groups(*read_changes(base))
+        case [base]:
+            print_selection(*read_changes(base))
+        case _:
+            sys.exit(__doc__)

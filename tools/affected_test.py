@@ -1,9 +1,9 @@
-"""The choice of ./test changed, on a small made-up project."""
+"""The choices of ./test changed and ./test remaining, on a small made-up project."""
 
 import unittest
 from pathlib import Path
 
-from affected import EXPENSIVE, names, select
+from affected import EXPENSIVE, GROUPS, names, select, unaffected_groups
 
 JOB = "dkron-core/src/main/java/io/dkron/core/Job.java"
 STORE = "dkron-core/src/main/java/io/dkron/core/Store.java"
@@ -66,6 +66,35 @@ class AffectedTest(unittest.TestCase):
     def test_the_expensive_tests_exist(self) -> None:
         tests = (Path(__file__).parent.parent / "dkron-tests/src/test/java").rglob("*IT.java")
         self.assertLessEqual(set(EXPENSIVE), {path.stem for path in tests})
+
+
+class GroupsTest(unittest.TestCase):
+    def affected(self, *changed: str) -> set[str]:
+        brokers = "dkron-tests/src/test/java/io/dkron/tests/connect/BrokersIT.java"
+        files = FILES | {brokers: 'import io.dkron.tests.Api; Manual.blocks("brokers.md")'}
+        return GROUPS.keys() - unaffected_groups(set(changed), files)
+
+    def test_unrelated_changes_affect_no_group(self) -> None:
+        self.assertEqual(self.affected(JOB, "docs/jobs.md", ".ci/baseline", "dkron-python/src/dkron/tasks.py"), set())
+
+    def test_a_group_is_affected_through_the_classes_that_it_uses(self) -> None:
+        self.assertEqual(self.affected(STORE), {"stores"})
+        self.assertEqual(self.affected(SUPPORT), {"brokers"})
+
+    def test_a_group_is_affected_by_the_files_that_it_reads(self) -> None:
+        self.assertEqual(self.affected("docs/brokers.md"), {"brokers"})
+        self.assertEqual(self.affected("contrib/helm/dkron/values.yaml"), {"kubernetes"})
+        self.assertEqual(self.affected("examples/quarkus/pom.xml"), {"examples"})
+
+    def test_build_files_and_unknown_files_affect_every_group(self) -> None:
+        for path in ("pom.xml", "test", ".ci/run", "dkron-tests/install-brokers", "liberty/src/dist/bin/dkron", "new"):
+            self.assertEqual(self.affected(path), set(GROUPS))
+
+    def test_each_group_has_tests(self) -> None:
+        root = Path(__file__).parent.parent
+        tests = [str(path.relative_to(root)) for path in (root / "dkron-tests/src/test/java").rglob("*IT.java")]
+        for name, group in GROUPS.items():
+            self.assertTrue(group.test_code(tests), name)
 
 
 if __name__ == "__main__":

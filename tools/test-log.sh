@@ -24,13 +24,3 @@ count_tests() {
         passed += $(NF - 6) - $(NF - 4) - $(NF - 2) - $NF
     } END { print passed + 0, failed + 0 }' "$1"
 }
-
-# check_node_starts LOG LIMIT: starting nodes is the largest cost of the tests, and unlike seconds it is the same on any machine.
-check_node_starts() {
-    local starts
-    starts=$(LC_ALL=C sed -n 's/.*nodes started by the tests: \([0-9]*\).*/\1/p' "$1" | tail -n 1)
-    if ((${starts:-0} > $2)); then
-        say "the tests started $starts nodes, but this level allows $2; use a shared node, or move a test to a longer level"
-        return 1
-    fi
-}

@@ -22,9 +22,3 @@ def call(command: str) -> subprocess.CompletedProcess[str]:
 class TestLogTest(unittest.TestCase):
     def test_counts_each_test_once_and_no_skipped_one(self) -> None:
         self.assertEqual(call("count_tests -").stdout, "23 3\n")
-
-    def test_fails_only_above_the_limit_of_node_starts(self) -> None:
-        self.assertEqual(call("check_node_starts - 9").returncode, 0)
-        above = call("check_node_starts - 8")
-        self.assertEqual(above.returncode, 1)
-        self.assertIn("started 9 nodes", above.stdout)

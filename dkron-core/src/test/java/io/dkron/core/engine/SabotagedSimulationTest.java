@@ -16,6 +16,7 @@ import io.dkron.core.job.OverlapScope;
 import io.dkron.core.job.TaskPolicy;
 import io.dkron.core.job.Wave;
 import io.dkron.core.store.Limits;
+import io.dkron.core.testing.WholeRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,6 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,9 +34,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Switches one rule off at a time, and expects the simulation to report it. A row has the rule, the scenario's options, the
  * seed that shows it, and the start of the violation. A change of the engine can give a seed another course. The following
- * seeds are then searched, which is slow, so {@code ./test} prints the one to record.
+ * seeds are then searched, which is slow, so {@code ./test all} prints the one to record.
  */
-@Tag("slow")
+@WholeRun
 class SabotagedSimulationTest {
     private static final int MAX_SEEDS = 600;
 

@@ -4,6 +4,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Node;
 import java.nio.charset.StandardCharsets;
@@ -79,6 +80,7 @@ class ApplicationsPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void aLateSuccessIsMarkedAndAnEmptyOutputNamesTheSetting() {
         send("PUT", "new", "{'jobs':[{'name':'invoices'}]}");
@@ -102,6 +104,7 @@ class ApplicationsPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void queuedRunsAreCancelledAndALostRunIsSettled() {
         send("PUT", "new", "{'jobs':[{'name':'invoices','overlap':'queue'}]}");
@@ -141,6 +144,7 @@ class ApplicationsPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void aRunningStepSaysThatItIsUnclaimedOrLost() {
         send("PUT", "new", "{'jobs':[{'name':'invoices','retries':1,'retry_on':['lost']}]}");

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.DkronProcess;
 import io.dkron.tests.support.SharedServer;
@@ -65,6 +66,7 @@ class BackfillsTabIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void theCalendarLeadsToAFailedDayAndRetriesItWithItsParameters(@TempDir Path files) throws IOException {
         ObjectNode job = Api.shell(
@@ -105,6 +107,7 @@ class BackfillsTabIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void failedInstantsAreRepeatedWithTheSameSettingsAfterAWarning() {
         ObjectNode job = Api.shell("tab-repeat", "0 0 6 1 1 *", "test $DKRON_SCHEDULED_DATE != 2021-01-01");
@@ -138,6 +141,7 @@ class BackfillsTabIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void aBackfillSaysWhatItWaitsForUntilTheJobIsCancelled() {
         String path = "/v1/jobs/tab-waits";
@@ -168,6 +172,7 @@ class BackfillsTabIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void aMissedRunIsMadeUpFor() {
         String suspension = api.post("/v1/suspensions", "{\"jobs\":\"tab-missed\",\"reason\":\"test\"}")

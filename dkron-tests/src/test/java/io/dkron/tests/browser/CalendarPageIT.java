@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -79,6 +80,7 @@ class CalendarPageIT {
     }
 
     /** Outdated holidays come in the same header, but need the data of an older version. */
+    @WholeRun
     @Test
     void aWarningAboutTheStoredCalendarIsShownAboveIt() {
         Assertions.assertThat(api.send("PUT", PATH, "{\"holidays\":\"JP\"}".getBytes(StandardCharsets.UTF_8))
@@ -89,6 +91,7 @@ class CalendarPageIT {
         assertThat(visitor.at(".stack > .banner")).hasText("holidays are listed from 2000 to 2120");
     }
 
+    @WholeRun
     @Test
     void aChangeBySomebodyElseIsNotOverwritten() {
         day("2030-03-06").click();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Node;
 import java.io.IOException;
@@ -46,6 +47,7 @@ class ChainRunsPageIT {
         assertThat(visitor.at("#h-step")).hasText(step);
     }
 
+    @WholeRun
     @Test
     void aFailedStepShowsWhatItGotAndOffersResumeUntilItHasSucceeded(@TempDir Path files) throws IOException {
         ObjectNode root =
@@ -84,6 +86,7 @@ class ChainRunsPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void aResumeThatWouldDropAFailedBranchSaysWhatToRunInstead() {
         jobs.manual("cut-find", "echo mode=all >> $DKRON_RESULT");
@@ -107,6 +110,7 @@ class ChainRunsPageIT {
         Assertions.assertThat(run.path("resumes").asInt()).isZero();
     }
 
+    @WholeRun
     @Test
     void branchesShowTheirConditionsAndAToleratedFailureIsNoSuccess() {
         jobs.manual("fork-find", "echo mode=new >> $DKRON_RESULT");
@@ -169,6 +173,7 @@ class ChainRunsPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void anExecutionNamesTheDayOfItsJobToAViewerFurtherWest() {
         jobs.save(Api.shell("zone-root", "0 0 2 15 1 *", "true").put("timezone", "Europe/Berlin"));
@@ -182,6 +187,7 @@ class ChainRunsPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void fortyStepsWithLongNamesFitOrZoom() {
         String name = "wide_transform_the_invoices_of_all_european_regions_";
@@ -247,6 +253,7 @@ class ChainRunsPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void aFollowerRunsAgainWithTheResultsOfItsParent(@TempDir Path files) throws IOException {
         jobs.manual("again-root", "echo batch=7 >> $DKRON_RESULT");
@@ -284,6 +291,7 @@ class ChainRunsPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void theMainButtonOfAFailedFollowerResumesIt(@TempDir Path files) throws IOException {
         jobs.manual("main-root", "echo batch=7 >> $DKRON_RESULT");
@@ -309,6 +317,7 @@ class ChainRunsPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void theResumeOfOneBranchSaysThatItStartsAtTheCommonRoot() {
         jobs.manual("branch-root", "true");
@@ -379,6 +388,7 @@ class ChainRunsPageIT {
         visitor.page.waitForURL("**/ui/jobs/" + job);
     }
 
+    @WholeRun
     @Test
     void theEditorChangesAConditionAndKeepsTheOtherParents() {
         jobs.manual("flow-a", "true");

@@ -118,6 +118,7 @@ class ClusterPageIT {
         }
     }
 
+    @WholeRun
     @Test
     void whatIsWrongStandsOut() {
         try (Visitor visitor = inTrouble(1280, ColorScheme.LIGHT)) {
@@ -169,6 +170,7 @@ class ClusterPageIT {
         }
     }
 
+    @WholeRun
     @Test
     void whatTheServerWouldRefuseIsNotOfferedAndTheReasonStandsThere() {
         try (Visitor visitor = inTrouble(1280, ColorScheme.LIGHT)) {
@@ -196,6 +198,7 @@ class ClusterPageIT {
         }
     }
 
+    @WholeRun
     @Test
     void aStoreThatWentBackInTimeIsToldOnEveryPageAndAccepted() {
         try (Visitor visitor = new Visitor(server.url())) {
@@ -237,6 +240,7 @@ class ClusterPageIT {
                 .setBody(body));
     }
 
+    @WholeRun
     @Test
     void theLeadIsHandedOverAndThePageFollows() {
         String leader = Site.get().leader();
@@ -259,6 +263,7 @@ class ClusterPageIT {
         }
     }
 
+    @WholeRun
     @Test
     void anAgentThatFailedIsForgotten() {
         try (Node agent = Site.get().guest("short-lived");
@@ -278,6 +283,7 @@ class ClusterPageIT {
         }
     }
 
+    @WholeRun
     @Test
     void theKeyboardLeadsThere() {
         try (Visitor visitor = new Visitor(server.url())) {

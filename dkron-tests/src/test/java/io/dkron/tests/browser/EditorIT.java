@@ -10,6 +10,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Node;
 import java.nio.charset.StandardCharsets;
@@ -94,6 +95,7 @@ class EditorIT {
         }
     }
 
+    @WholeRun
     @Test
     void theFormStartsSmallSummarizesTheRestAndOpensWhatHasAnError() {
         ObjectNode job =
@@ -170,6 +172,7 @@ class EditorIT {
                 .isEqualTo(201);
     }
 
+    @WholeRun
     @Test
     void parentAndCalendarsAreChosenAndLinksAreEdited() {
         jobs.manual("form-parent-a", "true");
@@ -302,6 +305,7 @@ class EditorIT {
         Assertions.assertThat(visitor.complaintsButRequests()).isEmpty();
     }
 
+    @WholeRun
     @Test
     void theScheduleIsShownInWordsWithItsFiringsWhileItIsTyped() {
         opened("/ui/jobs/new", "schedule", "dependencies");
@@ -321,6 +325,7 @@ class EditorIT {
         assertThat(visitor.at(".group-schedule .preview")).containsText("after each success of another");
     }
 
+    @WholeRun
     @Test
     void formAndJsonShowTheSameJob() {
         jobs.save(Api.shell("form-json", "@hourly", "echo 1"));
@@ -398,6 +403,7 @@ class EditorIT {
         assertThat(field("Owner")).hasValue("third");
     }
 
+    @WholeRun
     @Test
     void nobodyLeavesUnsavedChangesUnasked() {
         jobs.save(Api.shell("form-leave", "@hourly", "true"));
@@ -429,6 +435,7 @@ class EditorIT {
         assertThat(visitor.at("h1")).hasText("Overview");
     }
 
+    @WholeRun
     @Test
     void saveAndRunAsksFirstIfTheJobIsStored() {
         jobs.manual("form-again", "true");
@@ -440,6 +447,7 @@ class EditorIT {
         assertThat(visitor.at(".log")).containsText("changed");
     }
 
+    @WholeRun
     @Test
     void saveAndRunAsksForParameters() {
         ObjectNode job = Api.shell("form-asks", "@manually", "true");
@@ -462,6 +470,7 @@ class EditorIT {
         Assertions.assertThat(api.executions("form-asks")).hasSize(1);
     }
 
+    @WholeRun
     @Test
     void aWarningOpensItsSectionAndStandsBesideItsField() {
         jobs.save(Api.shell("form-warned", "@yearly", "true").put("owner_email", "nobody"));
@@ -480,6 +489,7 @@ class EditorIT {
         assertThat(warning("owner_email")).isHidden();
     }
 
+    @WholeRun
     @Test
     void aSaveWhoseAnswerIsLostIsSavedOnce() {
         jobs.save(Api.shell("form-lost", "@hourly", "true"));
@@ -532,6 +542,7 @@ class EditorIT {
         assertThat(visitor.at(".editor-state")).hasText("No unsaved changes.");
     }
 
+    @WholeRun
     @Test
     void aJobNamedNewIsReachedByItsLinks() {
         jobs.manual("new", "true");
@@ -555,6 +566,7 @@ class EditorIT {
         Assertions.assertThat(visitor.complaintsButRequests()).isEmpty();
     }
 
+    @WholeRun
     @Test
     void rowsAreTakenAwayShownAndMoved() {
         ObjectNode job = Api.shell("form-rows", "@hourly", "true");
@@ -593,6 +605,7 @@ class EditorIT {
         Assertions.assertThat(visitor.complaintsButRequests()).isEmpty();
     }
 
+    @WholeRun
     @Test
     void aDraftIsExportedAndCancelledWithoutATrace() {
         jobs.save(Api.shell("form-export", "@hourly", "true"));

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -191,6 +192,7 @@ class GridIT {
         assertThat(visitor.at("body")).containsText("Nothing needs a repair");
     }
 
+    @WholeRun
     @Test
     void aStepIsMarkedAsDoneAndAChainRunIsCancelled() throws IOException {
         jobs.save(step("day-extract", "0 0 2 * * *", "until [ ! -e slow ]; do sleep 0.1; done"));
@@ -223,6 +225,7 @@ class GridIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void noLaterSuccessOfOtherWorkHidesAFailedDay() throws IOException {
         ObjectNode extract = step("day-extract", "0 0 2 * * *", "true");
@@ -277,6 +280,7 @@ class GridIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void aBackfillAndItsChainRunsKeepTheirDatesThroughAChangeOfZone() throws IOException {
         jobs.save(step("day-extract", "0 0 2 * * *", "true").put("timezone", "UTC"));
@@ -311,6 +315,7 @@ class GridIT {
         assertThat(visitor.at("#h-step")).hasText("day-orders");
     }
 
+    @WholeRun
     @Test
     void fifteenJobsAreAllInTheRepairPlanAndOnTheFirstScreen() throws IOException {
         jobs.save(step("day-extract", "0 0 2 * * *", "true"));
@@ -337,6 +342,7 @@ class GridIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void theHoursOfADayShareACellThatOpensThem() {
         // Three hours that are over, so that none is due during the test.
@@ -365,6 +371,7 @@ class GridIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void aNewFollowerGetsNoZoneOfItsOwn() {
         jobs.save(step("day-extract", "0 0 2 * * *", "true"));

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.options.ColorScheme;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Node;
 import java.util.regex.Pattern;
@@ -70,6 +71,7 @@ class JobDescriptionIT {
         }
     }
 
+    @WholeRun
     @Test
     void theListFiltersByMetadataAndKeepsTheFilterInItsAddress() {
         jobs.save(job("about-a", "pay & bill", "1"));

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.BoundingBox;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Gate;
 import io.dkron.tests.support.Node;
@@ -77,6 +78,7 @@ class JobPageIT {
     }
 
     @Tag("F73")
+    @WholeRun
     @Test
     void groupsBeyondTwoToThe53OpenTheRightExecution() {
         jobs.manual("one-group", "date +%N");
@@ -117,6 +119,7 @@ class JobPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void aCopyAndAPrintHoldTheWholeOutput() {
         jobs.manual("one-whole", "for i in $(seq 1 900); do echo line $i; done; printf '10%%\\r100%%\\n'");
@@ -148,6 +151,7 @@ class JobPageIT {
                 .toList();
     }
 
+    @WholeRun
     @Test
     void whoWatchesARunFailSeesWhatOthersFindLater(@TempDir Path files) {
         Gate gate = Gate.in(files);
@@ -163,6 +167,7 @@ class JobPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void aJobDeletedMeanwhileSaysSo() {
         jobs.manual("one-gone", "true");
@@ -174,6 +179,7 @@ class JobPageIT {
         assertThat(visitor.at("text=Run now")).hasCount(0);
     }
 
+    @WholeRun
     @Test
     void unknownJobsAndExecutionsSaySo() {
         visitor.open("/ui/jobs/one-nonesuch");
@@ -184,6 +190,7 @@ class JobPageIT {
         assertThat(visitor.complaintsButRequests()).isEmpty();
     }
 
+    @WholeRun
     @Test
     void theHistoryIsSeenAsALineAsBarsAndAsATable() {
         jobs.save(Api.shell("one-lines", "@every 1h", "true").put("timeout", "1s"));
@@ -211,6 +218,7 @@ class JobPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void anyRunIsPickedAndItsOutputIsSeenAndOpened() {
         jobs.manual("one-pick", "echo a line that is long enough to be worth wrapping; date +%N");
@@ -244,6 +252,7 @@ class JobPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void theKeyboardDoesIt() {
         jobs.manual("one-keys", "echo again");
@@ -266,6 +275,7 @@ class JobPageIT {
         assertThat(visitor.complaintsButRequests()).isEmpty();
     }
 
+    @WholeRun
     @Test
     void aJobWhoseRunsHaveExpiredSaysThatNoneIsKept() {
         jobs.manual("one-expired", "true");
@@ -279,6 +289,7 @@ class JobPageIT {
         assertThat(visitor.at(".history-panel")).containsText("no run is kept");
     }
 
+    @WholeRun
     @Test
     void allThatRunsOfAJobIsCancelledAfterAQuestion() {
         jobs.manual("one-stop", "sleep 60");
@@ -296,6 +307,7 @@ class JobPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void anExecutionIsRunAgainAndALineIsLinked() {
         jobs.manual("one-again", "echo one; echo two");
@@ -319,6 +331,7 @@ class JobPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void aRangeIsPickedByDraggingOverTheLine() {
         jobs.manual("one-drag", "true");
@@ -339,6 +352,7 @@ class JobPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void theDefinitionIsReadableAndIsExported() throws IOException {
         jobs.save(Api.shell("one-export", "0 30 2 * * *", "echo hello")
@@ -375,6 +389,7 @@ class JobPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void theChainIsSeenAndWalkedAndDeletedWhole() {
         jobs.manual("chain-a", "true");
@@ -436,6 +451,7 @@ class JobPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void anExecutionTellsOfItsAttemptsAndWhyTheyFailed() {
         jobs.save(Api.shell("one-tries", "@manually", "echo trying; exit 9")
@@ -454,6 +470,7 @@ class JobPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void theServerFindsLinesInTheWholeOutput() {
         jobs.manual("one-search", "for i in $(seq 1 400); do echo line $i; done");
@@ -470,6 +487,7 @@ class JobPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void whatWasToldAndWhatWentWrongWithTheOutputIsShown() {
         jobs.manual("one-told", "true");
@@ -499,6 +517,7 @@ class JobPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void firingsThatDidNotRunAreNamedWithTheirReason() {
         jobs.save(Api.shell("one-missed", "@every 1h", "true"));

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Route;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Node;
 import java.util.ArrayList;
@@ -63,6 +64,7 @@ class JobsPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void aScheduleIsShownInWordsAboveItsExpression() {
         visitor.open("/ui/jobs?q=list-");
@@ -71,6 +73,7 @@ class JobsPageIT {
         assertThat(visitor.row("list-a").locator(".schedule-text")).hasText("only when started by hand");
     }
 
+    @WholeRun
     @Test
     void sortingIsTheServers() {
         visitor.open("/ui/jobs?q=list-&sort=-name");
@@ -81,6 +84,7 @@ class JobsPageIT {
     }
 
     @Tag("F70")
+    @WholeRun
     @Test
     void fiftyToAPage() {
         for (int i = 0; i < 60; i++) {
@@ -113,6 +117,7 @@ class JobsPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void aFiringElsewhereShowsItselfToo() {
         visitor.open("/ui/jobs?q=list-b");
@@ -123,6 +128,7 @@ class JobsPageIT {
     }
 
     @Tag("F72")
+    @WholeRun
     @Test
     void togglingThirtyTimesInARowLosesNone() {
         visitor.open("/ui/jobs?q=list-c");
@@ -135,6 +141,7 @@ class JobsPageIT {
         assertThat(visitor.row("list-c").locator(".c-next")).containsText("in ");
     }
 
+    @WholeRun
     @Test
     void whatOthersToggleIsSeen() {
         visitor.open("/ui/jobs?q=list-c");
@@ -144,6 +151,7 @@ class JobsPageIT {
         assertThat(visitor.row("list-c").locator(".c-next")).hasText("disabled");
     }
 
+    @WholeRun
     @Test
     void deletingAsksForTheName() {
         visitor.open("/ui/jobs?q=list-");
@@ -203,6 +211,7 @@ class JobsPageIT {
         visitor.row(job).locator(".c-choose input").check();
     }
 
+    @WholeRun
     @Test
     void whatIsRefusedOfManyIsNamed() {
         jobs.save(Api.shell("list-d", "", "true").put("parent_job", "list-a"));
@@ -217,6 +226,7 @@ class JobsPageIT {
         assertThat(api.get("/v1/jobs/list-b").status()).isEqualTo(404);
     }
 
+    @WholeRun
     @Test
     void aSearchFindsOwnersAndAnOwnerIsAFilter() {
         visitor.open("/ui/jobs");
@@ -241,6 +251,7 @@ class JobsPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void whatIsTypedStaysWhileThePageStillReads() {
         List<Route> late = new ArrayList<>();
@@ -255,6 +266,7 @@ class JobsPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void backLeadsToTheJobThatWasOpened() {
         for (int i = 0; i < 60; i++) {
@@ -269,6 +281,7 @@ class JobsPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void escapeDeletesNothing() {
         visitor.open("/ui/jobs?q=list-");
@@ -279,6 +292,7 @@ class JobsPageIT {
         assertThat(api.get("/v1/jobs/list-a").status()).isEqualTo(200);
     }
 
+    @WholeRun
     @Test
     void whatIsRefusedSaysWhy() {
         visitor.open("/ui/jobs?q=list-c");
@@ -296,6 +310,7 @@ class JobsPageIT {
         api.delete("/v1/jobs/list-child");
     }
 
+    @WholeRun
     @Test
     void theKeyboardDoesIt() {
         visitor.open("/ui/jobs");
@@ -332,6 +347,7 @@ class JobsPageIT {
         assertThat(visitor.at("h1")).hasText("Overview");
     }
 
+    @WholeRun
     @Test
     void lastResultsAreOneTabStopWithArrows() {
         jobs.run("list-b");
@@ -348,6 +364,7 @@ class JobsPageIT {
         assertThat(visitor.at(".history tr.picked")).hasCount(1);
     }
 
+    @WholeRun
     @Test
     void eachColumnWithAnOrderSortsBothWays() {
         visitor.open("/ui/jobs?q=list-");
@@ -365,6 +382,7 @@ class JobsPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void whatIsSwitchedOffIsFilteredAndEscapeForgetsTheSearch() {
         api.post("/v1/jobs/list-c/toggle");
@@ -385,6 +403,7 @@ class JobsPageIT {
         assertThat(visitor.complaintsButRequests()).isEmpty();
     }
 
+    @WholeRun
     @Test
     void nothingFoundSaysSo() {
         visitor.open("/ui/jobs?q=list-nothing");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Command;
 import io.dkron.tests.support.LoginServer;
@@ -129,6 +130,7 @@ class LostRunsIT {
         assertThat(visitor.at("main")).containsText("Settled a run of spot-mail");
     }
 
+    @WholeRun
     @Test
     void aLostTaskRunsAgainFromTheOverviewAndIsRetriedAfterACancellation() {
         String tasks = "'tasks':{'parallel':1}";
@@ -168,6 +170,7 @@ class LostRunsIT {
         assertThat(visitor.complaintsButRequests()).isEmpty();
     }
 
+    @WholeRun
     @Test
     void runsThatDoNotStopAreSettledByTheirIdsWithAWarning() {
         String fields = POOL + ",'timeout':'1s'";

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Distribution;
 import java.time.Duration;
@@ -66,6 +67,7 @@ class OnCallIT {
         assertThat(visitor.at(ROWS + ":has-text('" + FAILING + "')")).hasCount(0);
     }
 
+    @WholeRun
     @Test
     void namesOfUsualLengthTakeOneLine() {
         assertThat(failing()).isVisible();
@@ -88,6 +90,7 @@ class OnCallIT {
         }
     }
 
+    @WholeRun
     @Test
     void onlyThePartOfAnOutageWithinThePeriodCounts() {
         String path = "/v1/missed?job=orders-import";
@@ -97,6 +100,7 @@ class OnCallIT {
         assertThat(last.text()).contains("\"count\":10,", "\"count_in_period\":1}");
     }
 
+    @WholeRun
     @Test
     void whyItFailedAndWhoStartedIt() {
         assertThat(failing().locator(".cause")).hasText("exit status 1 " + CompanyHistory.ERROR);
@@ -105,6 +109,7 @@ class OnCallIT {
         assertThat(visitor.at(".run-facts")).containsText("Started by" + CompanyHistory.OPERATOR);
     }
 
+    @WholeRun
     @Test
     void whoChangedIt() {
         failing().locator("a:has-text('Changes')").click();
@@ -112,6 +117,7 @@ class OnCallIT {
         assertThat(visitor.at(".changes li").first()).containsText("schedule");
     }
 
+    @WholeRun
     @Test
     void whatElseRanOnThatNodeThen() {
         failing().locator("a:has-text('Runs on " + DATABASE + "')").click();
@@ -133,6 +139,7 @@ class OnCallIT {
                 .toMillis();
     }
 
+    @WholeRun
     @Test
     void whatHangsAndWhatIsLate() {
         visitor.open("/ui/");
@@ -144,6 +151,7 @@ class OnCallIT {
         assertThat(visitor.at("dk-overview")).not().containsText(Pattern.compile("\\b(term|leader)\\b"));
     }
 
+    @WholeRun
     @Test
     void aBarOfTheChartLeadsToItsRunsByMouseAndByKeyboard() {
         visitor.open("/ui/");
@@ -189,6 +197,7 @@ class OnCallIT {
         assertThat(visitor.at(ROWS)).hasCount(2);
     }
 
+    @WholeRun
     @Test
     void draggingZoomsTheTimeline() {
         visitor.open("/ui/runs?view=nodes");
@@ -203,6 +212,7 @@ class OnCallIT {
                 .isBetween(Duration.ofMinutes(350), Duration.ofMinutes(385)); // a quarter of 24 to 25 hours
     }
 
+    @WholeRun
     @Test
     void aNewRunAppearsInTheListAndInTheChart() {
         visitor.open("/ui/runs?job=dns-audit&trigger=manual");
@@ -237,6 +247,7 @@ class OnCallIT {
                 .containsExactlyInAnyOrder("limit", "cursor", "trigger", "state", "_end", "from");
     }
 
+    @WholeRun
     @ParameterizedTest
     @CsvSource({"390, DARK", "1440, LIGHT"})
     void eachViewIsAccessible(int width, ColorScheme usual) {

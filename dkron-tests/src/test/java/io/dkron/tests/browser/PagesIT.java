@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Gate;
 import io.dkron.tests.support.Node;
@@ -72,6 +73,7 @@ class PagesIT {
         return visitor.at(".problem").filter(new Locator.FilterOptions().setHasText(job));
     }
 
+    @WholeRun
     @Test
     void aJobIsBrokenUntilItSucceeds() {
         jobs.manual("pages-mended", "exit 5");
@@ -87,6 +89,7 @@ class PagesIT {
         }
     }
 
+    @WholeRun
     @Test
     void aTimeoutIsCalledATimeoutAndItsRunNamesTheCaller() {
         jobs.save(Api.shell("pages-slow", "@manually", "sleep 600").put("timeout", "1s"));
@@ -103,6 +106,7 @@ class PagesIT {
         }
     }
 
+    @WholeRun
     @Test
     void aClusterThatCanLoseNoFurtherServerSaysSo() {
         try (Visitor visitor = new Visitor(server.url())) {
@@ -120,6 +124,7 @@ class PagesIT {
         }
     }
 
+    @WholeRun
     @Test
     void theDelayOfARunIsSeenOnceItStarts() {
         try (Visitor visitor = new Visitor(server.url())) {
@@ -150,6 +155,7 @@ class PagesIT {
         }
     }
 
+    @WholeRun
     @Test
     void aRunThatStartsWhileTheOverviewLoadsIsShown(@TempDir Path files) {
         Gate gate = Gate.in(files);
@@ -182,6 +188,7 @@ class PagesIT {
         }
     }
 
+    @WholeRun
     @Test
     void eachEntryLeadsToWhatItTellsOf() {
         jobs.manual("pages-now", "sleep 60");

@@ -5,6 +5,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Node;
 import java.io.IOException;
@@ -88,6 +89,7 @@ class ParametersPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void aRerunOfAnOlderInstantLeavesAFailedJobFailed(@TempDir Path files) throws IOException {
         String wait = "until [ -e " + files + "/go ]; do sleep 0.1; done";
@@ -108,6 +110,7 @@ class ParametersPageIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void theEditorAddsAParameterAndKeepsTheOthers() {
         save("params-edit");

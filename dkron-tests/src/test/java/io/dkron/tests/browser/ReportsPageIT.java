@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.options.ColorScheme;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -42,6 +43,7 @@ class ReportsPageIT {
                         .asText());
     }
 
+    @WholeRun
     @Test
     void aPointOfAChartHasItsFiguresAndLeadsToItsRuns() {
         JsonNode first = api.get("/v1/reports?range=7d&group=day").json().at("/rows/0");

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.SharedServer;
 import java.io.IOException;
@@ -73,6 +74,7 @@ class RunsPageIT {
         }
     }
 
+    @WholeRun
     @Test
     void aFailedStepOffersResumeAndItsFollowerWasNotReached(@TempDir Path files) throws IOException {
         api.save(Api.shell(JOB, "@manually", "test -e " + files + "/mended"));
@@ -101,6 +103,7 @@ class RunsPageIT {
         assertThat(rows.getByText("Resume")).hasCount(0);
     }
 
+    @WholeRun
     @Test
     void aWaitingRetryShowsItsTime() {
         api.save(Api.shell(JOB, "@manually", "false")
@@ -118,6 +121,7 @@ class RunsPageIT {
                 .isCloseTo(Duration.ofHours(1), Duration.ofMinutes(5));
     }
 
+    @WholeRun
     @Test
     void suspendedRunsAreListedAndDoNotCountAsMissed() {
         String suspension = api.post("/v1/suspensions", "{\"jobs\":\"" + JOB + "\",\"reason\":\"test\"}")

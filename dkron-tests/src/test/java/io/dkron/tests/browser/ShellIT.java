@@ -3,6 +3,7 @@ package io.dkron.tests.browser;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Node;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -57,6 +58,7 @@ class ShellIT {
         });
     }
 
+    @WholeRun
     @Test
     void aPhoneShowsTheMainPagesAndTheOthersBehindMore() {
         visitor.page.setViewportSize(390, 844);
@@ -88,6 +90,7 @@ class ShellIT {
         assertThat(visitor.at("body")).containsText("/v1/jobs/{job}/executions");
     }
 
+    @WholeRun
     @Test
     void searchOnAnyPageFindsJobs() {
         opened("/ui/cluster");
@@ -101,6 +104,7 @@ class ShellIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void whoUsesKeysSkipsTheRail() {
         opened("/ui/");
@@ -112,6 +116,7 @@ class ShellIT {
         visitor.heardNoComplaint();
     }
 
+    @WholeRun
     @Test
     void theHelpNamesTheKeysAndSwitchesThemOff() {
         opened("/ui/");

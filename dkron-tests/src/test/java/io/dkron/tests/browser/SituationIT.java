@@ -18,6 +18,7 @@ import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.Layout;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.Command;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * API, list, job page and command say the same about a job, in each state. Waits are real. Outages
  * and the other outcomes are stored before the server starts; the simulation proves that the engine records them.
  */
+@WholeRun
 @ResourceLock(Chromium.ONE_AT_A_TIME)
 @ResourceLock(Cluster.ONE_AT_A_TIME)
 class SituationIT {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.DkronProcess;
 import io.dkron.tests.support.SharedServer;
@@ -136,6 +137,7 @@ class SituationPagesIT {
         assertThat(state).not().hasText("queued");
     }
 
+    @WholeRun
     @Test
     void aStepThatWasNotReachedSaysWhyAndIsResumedInTwoClicks() throws IOException {
         Path broken = folder.resolve("broken");
@@ -171,6 +173,7 @@ class SituationPagesIT {
         assertThat(visitor.at(resume)).hasCount(0);
     }
 
+    @WholeRun
     @Test
     void aSuspendedJobPromisesNoRunAndSaysWhatBecameOfAnInstant() {
         suspend("held-nightly");
@@ -210,6 +213,7 @@ class SituationPagesIT {
         assertThat(visitor.at(".firings li")).hasCount(10);
     }
 
+    @WholeRun
     @Test
     void aRunningJobShowsItsQueueAndAMissedRunIsExplainedInOneClick() {
         put("/v1/pools/held-full", "{\"slots\":1}");
@@ -233,6 +237,7 @@ class SituationPagesIT {
         awaitValue("/v1/jobs/held-holder", "/status", "cancelled");
     }
 
+    @WholeRun
     @Test
     void theOverviewNamesTheFailedDayOfABackfillUntilItIsRepeated() throws IOException {
         Path fixed = folder.resolve("fixed");
@@ -256,6 +261,7 @@ class SituationPagesIT {
         assertThat(row).hasCount(0);
     }
 
+    @WholeRun
     @Test
     void theNextRetryIsCountedDown() {
         save("held-retry", "@manually", "false", "'retries':1,'retry_delay':'50m','retry_max_delay':'50m'");
@@ -268,6 +274,7 @@ class SituationPagesIT {
         assertThat(visitor.at(".output .chip")).hasText("failed");
     }
 
+    @WholeRun
     @Test
     void aJobWithAWebhookDoesNotClaimToRunOnlyByHand() {
         put("/v1/secrets/held-hook", "{\"value\":\"open-sesame\"}");
@@ -279,6 +286,7 @@ class SituationPagesIT {
         assertThat(visitor.at(".planned")).not().containsText("only when started by hand");
     }
 
+    @WholeRun
     @Test
     void bannersFoldIntoOneLineAndTheHistoryStandsAboveTheFold() {
         save("held-failing", "@yearly", "false", "'suspend_after':1");

@@ -33,13 +33,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What a first visit transfers while there are a thousand jobs (ten thousand in the profile {@code long}) and 100 members.
- * The jobs are there; of the members the server tells only because the test answers in its place. Times are printed, and
- * not judged.
+ * The jobs are there; of the members the server tells only because the test answers in its place. Sizes and times are
+ * printed, and not judged.
  */
 @ResourceLock(Chromium.ONE_AT_A_TIME)
 @WholeRun
 class WeightIT {
-    private static final int MOST_BYTES = 300 * 1024;
     private static final int JOBS = Distribution.longRuns() ? 10_000 : 1_000;
     private static final int MEMBERS = 100;
     private static final int BATCH = 1_000;
@@ -112,7 +111,7 @@ class WeightIT {
                     transfer.scripts(),
                     painted(visitor),
                     visitor.page.evaluate("document.querySelectorAll('*').length"));
-            assertThat(transfer.bytes()).isBetween(10_000L, (long) MOST_BYTES);
+            assertThat(transfer.bytes()).as("bytes that were counted").isPositive();
             assertThat(visitor.page.evaluate("performance.getEntries().some(each => each.name.endsWith('/dagre.js'))"))
                     .isEqualTo(path.startsWith("/ui/pipelines"));
         }

@@ -59,7 +59,7 @@ final class Servers {
 
     static String unpacked(String path) {
         Path file = Path.of(System.getProperty("user.home"), ".cache/dkron-tests", path);
-        Assumptions.assumeTrue(Files.exists(file), path + " is missing: run dkron-tests/install-servers");
+        Assumptions.assumeTrue(Files.exists(file), path + " is missing: ./test full installs it");
         return file.toString();
     }
 

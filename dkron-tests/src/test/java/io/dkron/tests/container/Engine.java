@@ -28,7 +28,7 @@ abstract class Engine implements AutoCloseable {
 
     /** @param folder with a short path, since that of a socket is limited */
     Engine(Path folder) throws IOException {
-        assumeTrue(Files.isExecutable(BUSYBOX), "needs BusyBox: run dkron-tests/install-servers");
+        assumeTrue(Files.isExecutable(BUSYBOX), "needs BusyBox: run dkron-tests/install-containers");
         assumeTrue(System.getProperty("user.name").equals("root"), "needs root to start containers");
         this.folder = Files.createDirectories(folder);
     }

@@ -28,7 +28,7 @@ final class Podman extends Engine {
         this.servicePrefix = servicePrefix;
         assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/podman")) && Files.isExecutable(INIT),
-                "needs Podman and catatonit: run dkron-tests/install-servers");
+                "needs Podman and catatonit: run dkron-tests/install-containers");
         // Neither systemd nor the right to raise limits can be counted on. Versions differ in where they read
         // init_path.
         Files.writeString(

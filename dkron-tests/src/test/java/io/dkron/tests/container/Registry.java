@@ -22,7 +22,7 @@ final class Registry implements AutoCloseable {
     private final Process process;
 
     Registry(Path folder) throws IOException {
-        assumeTrue(Files.isExecutable(PROGRAM), "needs docker-registry: run dkron-tests/install-servers");
+        assumeTrue(Files.isExecutable(PROGRAM), "needs docker-registry: run dkron-tests/install-containers");
         Files.writeString(folder.resolve("htpasswd"), HTPASSWD);
         Path config = Files.writeString(folder.resolve("registry.yml"), """
                 version: 0.1
