@@ -39,13 +39,13 @@ def test_what_a_function_returns_is_its_result(shared, kind, result):
 
 
 @pytest.mark.parametrize("kind", ["object", "nan", "key", "surrogate", "large", "huge"])
-def test_a_result_that_is_not_kept_neither_repeats_the_work_nor_passes_for_empty(shared, kind):
+def test_an_invalid_result_fails_the_task_without_repeating_the_work(shared, kind):
     handle = shared.app.queue("returns").schedule({"kind": kind})
 
-    with pytest.raises(dkron.ResultOmittedError):
+    with pytest.raises(dkron.TaskFailedError):
         handle.wait(PATIENCE)
 
-    assert handle.status().state == "success"
+    assert "invalid result: " in handle.status().error
     assert shared.lines(f"returns-{kind}") == ["ran"]
 
 

@@ -165,6 +165,21 @@ def test_a_job_runs_inline_with_the_given_instant_parameters_and_parents(app):
     assert result == {"day": "2026-01-03", "limit": "5", "dry": "true", "n": "1"}
 
 
+@pytest.mark.parametrize("value", [{"a-b": 1}, {"a": 1, "A": 2}, "\0", "\ud800", object(), ["x"] * 10_000])
+def test_an_invalid_result_fails_a_job_without_a_retry(app, value):
+    calls = []
+
+    @app.job(retries=2)
+    def report():
+        calls.append(1)
+        return value
+
+    with app.inline() as inline, pytest.raises(dkron.NoRetryError, match="invalid result: "):
+        inline.run_job(report)
+
+    assert len(calls) == 1
+
+
 def test_an_interceptor_wraps_each_attempt_and_cannot_hide_its_failure(app):
     seen = []
 

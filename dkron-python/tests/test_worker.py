@@ -185,7 +185,7 @@ def test_a_refused_report_is_cut_until_it_passes(project, proxy):
     assert project.last_run("gated", handle)["output"].endswith("€" * 600 + "end")
 
     proxy.fault = lambda path, body: 400 if '"result":' in body else None
-    with pytest.raises(dkron.ResultOmittedError):
+    with pytest.raises(dkron.TaskFailedError):
         project.app.queue("gated").schedule(["cut"]).wait(PATIENCE)
     assert len(project.lines("cut")) == 2
 

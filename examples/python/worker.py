@@ -35,7 +35,7 @@ class RetryAtError(Exception):
 
 
 def encode_result(result: Json) -> Json:
-    """A result must never keep its report from being sent."""
+    """A result must never keep its report from being sent. The server fails the run if it is dropped."""
     try:
         if len(json.dumps(dict(result), allow_nan=False)) > 200_000:
             raise ValueError("it is too large")

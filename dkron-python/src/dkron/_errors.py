@@ -35,7 +35,7 @@ class TaskCancelledError(DkronError):
 
 
 class ResultOmittedError(DkronError):
-    """The task has succeeded, but its result was not kept."""
+    """The task has succeeded, but a server of version 1.0.0 has not kept its result."""
 
 
 class WaitTimeoutError(DkronError, TimeoutError):

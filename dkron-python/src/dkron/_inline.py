@@ -19,8 +19,6 @@ from dkron._values import Json, in_utc, text_of
 if TYPE_CHECKING:
     from dkron._app import App
 
-_MAX_RESULT = 4 << 10
-
 
 class InlineBackend(TaskBackend):
     """Keeps keys, payloads, retries and results as a server does. It has no timeouts, pauses, rates or partitions."""
@@ -90,12 +88,8 @@ class InlineBackend(TaskBackend):
         running = self._statuses[name, key] = TaskStatus(key, "running")
         fields = {"params": task.fields.get("params", {}), "task": {"key": key, "payload": json.dumps(task.payload)}}
         outcome, attempts = self._attempts(name, None, fields)
-        result = outcome.report.get("result", {})
-        size = len(json.dumps(result, ensure_ascii=False, separators=(",", ":")).encode())
-        omitted = size > _MAX_RESULT or "result_dropped" in outcome.report
         if self._statuses[name, key] is running:  # unless it has replaced or cancelled itself
-            status = {**outcome.report, "key": key, "attempts": attempts, "result_omitted": omitted}
-            self._statuses[name, key] = TaskStatus.of(status | {"result": {} if omitted else result})
+            self._statuses[name, key] = TaskStatus.of({**outcome.report, "key": key, "attempts": attempts})
         if outcome.failure is not None and self._propagate:
             raise outcome.failure
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from dkron._errors import NoRetryError, RetryAtError
 from dkron._run import Run
-from dkron._values import Json, result_fields
+from dkron._values import Json, result_of
 
 if TYPE_CHECKING:
     from dkron._app import App
@@ -24,19 +24,28 @@ class Outcome:
 
 def invoke(app: App, name: str, run: Run, call: Caller) -> Outcome:
     """An interceptor that swallows a failure makes no success."""
-    failure: BaseException | None = RuntimeError("an interceptor has suppressed the failure of another one")
-    report: Json = {}
+    outcome = _failed(RuntimeError("an interceptor has suppressed the failure of another one"))
     try:
         with app.running(run):
             try:
-                report = result_fields(_call(app, name, run, call))
-                failure = None
+                outcome = _returned(_call(app, name, run, call), run)
             except BaseException as error:
-                failure = error
+                outcome = _failed(error)
                 raise
     except BaseException as error:
-        failure = error
-    return Outcome({"state": "success"} | report) if failure is None else _failed(failure)
+        outcome = _failed(error)
+    return outcome
+
+
+def _returned(value: object, run: Run) -> Outcome:
+    """The work is done, so an invalid result neither causes a retry nor makes an interceptor roll the work back."""
+    try:
+        result = result_of(value, task=run.task_key is not None)
+    except Exception as error:
+        failure = NoRetryError(f"invalid result: {str(error) or type(error).__name__}")
+        failure.__cause__ = error
+        return _failed(failure)
+    return Outcome({"state": "success"} | ({"result": result} if result else {}))
 
 
 def _call(app: App, name: str, run: Run, call: Caller) -> object:

@@ -13,6 +13,7 @@ type Json = dict[str, Any]
 type Duration = timedelta | float | str
 
 MAX_RESULT = 32 << 10
+MAX_TASK_RESULT = 4 << 10
 
 _RESULT_KEY = re.compile(r"[A-Za-z_][A-Za-z0-9_]{0,127}")
 _DURATION_PART = re.compile(r"(\d+(?:\.\d+)?)(ms|s|m|h|d)")
@@ -65,21 +66,24 @@ def _plain(value: object) -> str:
     raise TypeError(f"a value of type {type(value).__name__} has no form in JSON")
 
 
-def result_fields(returned: object) -> Json:
-    """The fields of a report for what a function has returned. The work is done, so no value can fail its run."""
+def result_of(returned: object, *, task: bool) -> dict[str, str]:
+    """The result for what a function has returned. Raises for one that a server would refuse."""
     if returned is None:
         return {}
-    try:
-        values = returned if isinstance(returned, Mapping) else {"value": returned}
-        result = {key: text_of(value) for key, value in values.items()}
-        if not all(isinstance(key, str) and _RESULT_KEY.fullmatch(key) for key in result):
-            raise ValueError("keys have only letters, digits and _, and no digit first; nest other keys under one")
-        if len({key.lower() for key in result}) < len(result):
-            raise ValueError("two keys differ only in case")
-        if any("\0" in value for value in result.values()):
-            raise ValueError("a value contains NUL")
-        if sum(len(key) + 1 + len(value.encode()) for key, value in result.items()) > MAX_RESULT:
-            raise ValueError(f"it is larger than {MAX_RESULT >> 10} KiB")
-    except Exception as error:
-        return {"result_dropped": str(error) or type(error).__name__}
-    return {"result": result}
+    values = returned if isinstance(returned, Mapping) else {"value": returned}
+    for key in values:
+        if not (isinstance(key, str) and _RESULT_KEY.fullmatch(key)):
+            raise ValueError(
+                f"the key {key!r:.40} is invalid; a key has up to 128 letters, digits and _, and does not begin"
+                " with a digit, so nest other keys under one"
+            )
+    result = {key: text_of(value) for key, value in values.items()}
+    if len({key.lower() for key in result}) < len(result):
+        raise ValueError("two keys differ only in case")
+    if any("\0" in value for value in result.values()):
+        raise ValueError("a value contains NUL")
+    if task and len(json.dumps(result, ensure_ascii=False, separators=(",", ":")).encode()) > MAX_TASK_RESULT:
+        raise ValueError(f"it is larger than {MAX_TASK_RESULT >> 10} KiB as JSON, the limit for tasks")
+    if sum(len(key) + 1 + len(value.encode()) for key, value in result.items()) > MAX_RESULT:
+        raise ValueError(f"it is larger than {MAX_RESULT >> 10} KiB")
+    return result

@@ -12,8 +12,9 @@ CANCELLED: Json = {"state": "cancelled", "error": "cancelled"}
 TIMED_OUT: Json = {"state": "failed", "reason": "timeout", "error": "timeout: the function was stopped"}
 SHUT_DOWN: Json = {"state": "failed", "reason": "node-stopped", "error": "the worker's shutdown stopped the function"}
 NOT_BEGUN: Json = {"state": "failed", "begun": False, "error": "the worker had no process for the function"}
+_RESULT_REFUSED: Json = {"state": "failed", "retry": False, "error": "the server has refused the result"}
 
-# What a report is cut to after each refusal of it. The last step also drops the result.
+# What a report is cut to after each refusal of it. The last step fails a run that has a result.
 _OUTPUT_LIMITS = (MAX_OUTPUT, MAX_OUTPUT, 32 << 10, 2 << 10, 0)
 
 
@@ -55,8 +56,6 @@ class Attempt:
             self.set_end(self.stop_reason)
 
     def set_end(self, report: Json) -> None:
-        if "result_dropped" in report:  # older servers ignore the field
-            self.add_output(f"dkron: the result was dropped: {report['result_dropped']}\n".encode(errors="replace"))
         self.add_output(b"", final=True)
         self.end = report | {"duration_ms": round((time.monotonic() - self.began) * 1000)}
 
@@ -74,7 +73,7 @@ class Attempt:
             report = {"id": self.id} | self.end | self._output(limit)
         if limit == 0:
             if report.pop("result", None):
-                report["result_dropped"] = "the server has refused the report that had it"
+                report |= _RESULT_REFUSED
             report.pop("retry_at", None)
             report["error"] = report.get("error", "")[:200].encode("ascii", "replace").decode()
         return report

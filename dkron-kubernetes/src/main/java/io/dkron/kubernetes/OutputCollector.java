@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Copies the logs and the result of a run's pod, with its secrets masked. For the run's thread. */
+/** Copies the logs of a run's pod, with its secrets masked, and reads its result. For the run's thread. */
 final class OutputCollector implements AutoCloseable {
     /** The logs of a machine that has just joined can be out of reach for a while. */
     private static final Duration COLLECT_TIMEOUT = Duration.ofMinutes(1);
@@ -110,6 +110,9 @@ final class OutputCollector implements AutoCloseable {
     }
 
     private boolean collectOnce(PodState pod) throws ApiException, InterruptedException {
+        TerminationMessage message = TerminationMessage.of(pod);
+        context.result(message.result(secrets));
+        writeRetryFile(message);
         List<String> known = pod.logSources(job.initContainers());
         // A kubelet can erase the status of the containers that it has ended.
         List<String> containers = follower.map(LogTransfer::containers)
@@ -120,16 +123,13 @@ final class OutputCollector implements AutoCloseable {
         }
         if (secrets.isEmpty()) {
             boolean stays = stays(find(pod));
-            context.output()
-                    .lost("the run's Secret was deleted, and without it the log and the result cannot be masked");
+            context.output().lost("the run's Secret was deleted, and without it the log cannot be masked");
             return stays;
         }
         boolean followedToEnd = follower.isPresent()
                 && follower.get().finish(FOLLOWER_TIMEOUT).isEmpty()
                 && follower.get().containers().equals(containers);
-        boolean unread = readRest(pod, containers, followedToEnd) || (hasSkippedLog() && stays(find(pod)));
-        writeResult(TerminationMessage.of(pod));
-        return unread;
+        return readRest(pod, containers, followedToEnd) || (hasSkippedLog() && stays(find(pod)));
     }
 
     /** An outage of the API server ends it with an exception, so that time does not count against the machine. */
@@ -199,21 +199,11 @@ final class OutputCollector implements AutoCloseable {
         return context.directory().resolve("log-skipped");
     }
 
-    private void writeResult(TerminationMessage message) {
-        if (message.mayBeCut()) {
-            context.output()
-                    .lost("the result was dropped: in this pod it must be shorter than " + message.limit() + " bytes");
-            return;
-        }
+    private void writeRetryFile(TerminationMessage message) {
         try {
-            PrivateFiles.write(
-                    context.resultFile(),
-                    secrets.orElseThrow().masked(message.result()).getBytes(StandardCharsets.UTF_8));
-            PrivateFiles.write(
-                    context.retryFile(),
-                    secrets.orElseThrow().masked(message.retry()).getBytes(StandardCharsets.UTF_8));
+            PrivateFiles.write(context.retryFile(), message.retry().getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            context.output().lost("the result could not be written: " + e.getMessage());
+            context.output().lost("the retry file could not be written: " + e.getMessage());
         }
     }
 

@@ -2,10 +2,13 @@ package io.dkron.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.execution.ResultValues;
+import io.dkron.core.job.SecretValues;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -114,11 +117,37 @@ class PodStateTest {
 
     @Test
     void onlyALastLineThatIsNoResultChoosesTheRetry() {
-        assertThat(new TerminationMessage("a=1\n90s\n", 4096))
-                .returns("a=1\n", TerminationMessage::result)
-                .returns("90s\n", TerminationMessage::retry);
+        TerminationMessage both = new TerminationMessage("a=1\n90s\n", 4096);
+        assertThat(both.result(Optional.of(SecretValues.NONE)).values()).containsOnlyKeys("a");
+        assertThat(both.retry()).isEqualTo("90s\n");
         assertThat(new TerminationMessage("{\"a\":\n1\n}\n", 4096).retry()).isEmpty();
         assertThat(new TerminationMessage("a=never", 4096).retry()).isEmpty();
+    }
+
+    @Test
+    void aMessageThatIsNotWholeIsAnInvalidResult() {
+        Optional<SecretValues> secrets = Optional.of(new SecretValues(Map.of("db", "hunter22"), ""));
+        Map.of(
+                        "files=a.csv\n2026-01.csv\n",
+                        "line 2 is not KEY=value",
+                        "a=1\nb=m\uFFFDller",
+                        "line 2 is not UTF-8",
+                        "a=hunter22",
+                        "line 1 contains a secret",
+                        "a=" + "x".repeat(4094),
+                        "shorter than 4096 bytes")
+                .forEach((text, fault) -> assertThat(new TerminationMessage(text, 4096)
+                                .result(secrets)
+                                .fault())
+                        .contains(fault));
+    }
+
+    @Test
+    void aDeletedSecretInvalidatesOnlyAResultThatWasWritten() {
+        assertThat(new TerminationMessage("a=1", 4096).result(Optional.empty()).fault())
+                .contains("Secret was deleted");
+        assertThat(new TerminationMessage("never\n", 4096).result(Optional.empty()))
+                .isEqualTo(ResultValues.NONE);
     }
 
     @ParameterizedTest

@@ -1,37 +1,32 @@
 package io.dkron.worker;
 
 import io.dkron.client.JsonMap;
+import io.dkron.worker.internal.RunResult;
 import java.io.PrintWriter;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 
 /** A granted run: calls its method at most once, and collects what is to be reported. Thread-safe. */
 final class ActiveRun implements JobRun {
     private static final System.Logger LOG = System.getLogger(DkronWorker.class.getName());
-    private static final Pattern RESULT_KEY = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
-    private static final int MAX_RESULT_BYTES = 32 * 1024;
     private static final int MAX_MESSAGE = 200;
     private static final int MAX_ERROR = 1_000;
 
     private final String app;
     private final JsonMap grant;
     private final OutputTail tail = new OutputTail();
-    private final Map<String, String> result = new LinkedHashMap<>();
+    private final RunResult result;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private long startNanos = System.nanoTime();
     private boolean held;
-    private int resultBytes;
     private Thread thread;
     private Verdict stop;
     private boolean mayHaveGivenUp;
@@ -44,6 +39,7 @@ final class ActiveRun implements JobRun {
     ActiveRun(String app, JsonMap grant) {
         this.app = app;
         this.grant = grant;
+        this.result = new RunResult(taskKey().isPresent());
     }
 
     /** The id in the protocol. */
@@ -208,11 +204,12 @@ final class ActiveRun implements JobRun {
                     fields.put("begun", false);
                 }
             }
-            if (!result.isEmpty()) {
-                fields.put("result", new LinkedHashMap<>(result));
+            Map<String, String> values = result.values();
+            if (!values.isEmpty()) {
+                fields.put("result", values);
             }
         }
-        int bytes = (int) (slice.end() - slice.offset()) + resultBytes + MAX_ERROR;
+        int bytes = (int) (slice.end() - slice.offset()) + result.bytes() + MAX_ERROR;
         return Optional.of(new Report(fields, bytes));
     }
 
@@ -315,23 +312,8 @@ final class ActiveRun implements JobRun {
     }
 
     @Override
-    public synchronized void result(String key, String value) {
-        if (!RESULT_KEY.matcher(key).matches()) {
-            throw new IllegalArgumentException(
-                    "a key of the result has letters, digits and _, and no digit first, unlike \"" + key + "\"");
-        }
-        int bytes = resultBytes
-                + lineBytes(key, Objects.requireNonNull(value, "value"))
-                - (result.containsKey(key) ? lineBytes(key, result.get(key)) : 0);
-        if (bytes > MAX_RESULT_BYTES) {
-            throw new IllegalArgumentException("with " + key + " the result would exceed 32 KiB");
-        }
+    public void result(String key, String value) {
         result.put(key, value);
-        resultBytes = bytes;
-    }
-
-    private static int lineBytes(String key, String value) {
-        return (key + "=" + value + "\n").getBytes(StandardCharsets.UTF_8).length;
     }
 
     @Override

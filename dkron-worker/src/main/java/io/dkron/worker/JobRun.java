@@ -97,8 +97,9 @@ public interface JobRun {
     /**
      * Sets a value of the result, which jobs that follow this one receive.
      *
-     * @param key letters, digits and {@code _}, not beginning with a digit
-     * @throws IllegalArgumentException for another key, or if the result would exceed 32 KiB
+     * @param key up to 128 letters, digits and {@code _}, not beginning with a digit
+     * @throws IllegalArgumentException for another key, one that differs from an earlier key only in case, a value that is null or
+     *     contains NUL, or if the result would exceed 32 KiB (4 KiB as JSON for a task). It fails the run without a retry
      */
     void result(String key, String value);
 

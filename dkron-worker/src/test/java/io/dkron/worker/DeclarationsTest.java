@@ -167,13 +167,23 @@ class DeclarationsTest {
     }
 
     @Test
-    void aResultThatTheServerWouldDropIsRefused() {
+    void aResultThatWouldFailTheRunIsRefusedAtTheCall() {
         JobRun run = new ActiveRun("b", JsonMap.of(Map.of()));
         run.result("a", "x".repeat(20_000));
         run.result("a", "y".repeat(20_000));
 
         assertThatIllegalArgumentException().isThrownBy(() -> run.result("b", "z".repeat(20_000)));
         assertThatIllegalArgumentException().isThrownBy(() -> run.result("1st", ""));
+        assertThatIllegalArgumentException().isThrownBy(() -> run.result("k".repeat(129), ""));
+        assertThatIllegalArgumentException().isThrownBy(() -> run.result("A", ""));
+        assertThatIllegalArgumentException().isThrownBy(() -> run.result("c", "\0"));
+        assertThatIllegalArgumentException().isThrownBy(() -> run.result("c", "\ud800"));
+
+        JobRun task = new ActiveRun("b", JsonMap.of(Map.of("task", Map.of("key", "k"))));
+        task.result("a", "x".repeat(4_000));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> task.result("b", "x".repeat(100)))
+                .withMessageContaining("4 KiB");
     }
 
     @Test

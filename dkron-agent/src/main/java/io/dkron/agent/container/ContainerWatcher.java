@@ -13,7 +13,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -111,16 +110,31 @@ final class ContainerWatcher implements AutoCloseable {
         } catch (EngineException e) {
             lostUnlessRepeatable("the container's log", e);
         }
-        copy(container, ContainerDescription.resultFile(name), context.resultFile());
-        copy(container, ContainerDescription.retryFile(name), context.retryFile());
+        context.result(readResult(container, name));
+        copyRetryFile(container, name);
     }
 
-    private void copy(InspectedContainer container, String from, Path to) throws EngineException {
-        String what = "the container's " + to.getFileName() + " file";
+    private ResultValues readResult(InspectedContainer container, String name) throws EngineException {
         try {
-            Optional<byte[]> content = engine.file(container.id(), from, ResultValues.MAX_BYTES + 1);
+            return engine.file(container.id(), ContainerDescription.resultFile(name), ResultValues.MAX_BYTES + 1)
+                    .map(file -> ResultValues.parse(file, secrets(container)))
+                    .orElse(ResultValues.NONE);
+        } catch (EngineException e) {
+            if (e.isUnanswered()) {
+                throw e;
+            }
+            return ResultValues.invalid(
+                    "it could not be read: " + secrets(container).masked(e.getMessage()));
+        }
+    }
+
+    private void copyRetryFile(InspectedContainer container, String name) throws EngineException {
+        String what = "the container's retry file";
+        try {
+            Optional<byte[]> content =
+                    engine.file(container.id(), ContainerDescription.retryFile(name), ResultValues.MAX_BYTES + 1);
             if (content.isPresent()) {
-                PrivateFiles.write(to, masked(content.get(), secrets(container)));
+                PrivateFiles.write(context.retryFile(), masked(content.get(), secrets(container)));
             }
         } catch (EngineException e) {
             lostUnlessRepeatable(what, e);
@@ -161,13 +175,12 @@ final class ContainerWatcher implements AutoCloseable {
         context.output().lost(what + " could not be read: " + e.getMessage());
     }
 
-    /** Masked already, since a restarted node could not do that when it reads the file. */
-    static byte[] masked(byte[] result, SecretValues secrets) {
-        // Zeros are dropped for the same reason as the original: too large, or not text.
-        return ResultValues.decode(result)
-                .filter(text -> result.length <= ResultValues.MAX_BYTES)
+    /** Secrets must not reach the node's disk. A file that cannot be masked becomes zeros, which are no text either. */
+    static byte[] masked(byte[] file, SecretValues secrets) {
+        return ResultValues.decode(file)
+                .filter(text -> file.length <= ResultValues.MAX_BYTES)
                 .map(text -> secrets.masked(text).getBytes(StandardCharsets.UTF_8))
-                .orElseGet(() -> new byte[result.length]);
+                .orElseGet(() -> new byte[file.length]);
     }
 
     private LogCopier copier(InspectedContainer container) {

@@ -12,13 +12,18 @@ final class TarReader {
     private static final int SIZE_AT = 124;
     private static final int SIZE_LENGTH = 12;
     private static final int TYPE_AT = 156;
+    private static final byte END_OF_ARCHIVE = 0;
     private static final byte REGULAR_FILE = '0';
     private static final byte EXTENDED_HEADER = 'x';
 
     private TarReader() {}
 
-    /** At most {@code limit} bytes of the first entry; empty if that is not a regular file. */
-    static Optional<byte[]> firstFile(InputStream archive, int limit) throws IOException {
+    /**
+     * At most {@code limit} bytes of the first entry; empty if there is none.
+     *
+     * @throws EngineException if it is not a regular file
+     */
+    static Optional<byte[]> firstFile(InputStream archive, int limit) throws IOException, EngineException {
         byte[] header = archive.readNBytes(BLOCK);
         if (header.length == BLOCK && header[TYPE_AT] == EXTENDED_HEADER) {
             for (long left = size(header); left > 0; left -= BLOCK) {
@@ -26,9 +31,13 @@ final class TarReader {
             }
             header = read(archive, BLOCK);
         }
-        return header.length == BLOCK && header[TYPE_AT] == REGULAR_FILE
-                ? Optional.of(read(archive, (int) Math.min(size(header), limit)))
-                : Optional.empty();
+        if (header.length < BLOCK || header[TYPE_AT] == END_OF_ARCHIVE) {
+            return Optional.empty();
+        }
+        if (header[TYPE_AT] != REGULAR_FILE) {
+            throw EngineException.refused(200, "it is not a regular file");
+        }
+        return Optional.of(read(archive, (int) Math.min(size(header), limit)));
     }
 
     private static byte[] read(InputStream archive, int length) throws IOException {

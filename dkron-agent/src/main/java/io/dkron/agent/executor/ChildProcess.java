@@ -114,7 +114,7 @@ final class ChildProcess {
         return copier;
     }
 
-    /** Converts a result in a code page to UTF-8. The node reports other faults of the file when it reads it. */
+    /** Reads a result that may be in a code page. In all other cases, the node reads the file. */
     void convertResult() throws IOException {
         Path file = context.resultFile();
         if (codePage.isEmpty()
@@ -128,6 +128,6 @@ final class ChildProcess {
             decoder.write(bytes);
         }
         String text = ResultValues.decode(bytes).orElseGet(() -> converted.toString(StandardCharsets.UTF_8));
-        PrivateFiles.write(file, secrets().masked(text).getBytes(StandardCharsets.UTF_8));
+        context.result(ResultValues.parse(text.getBytes(StandardCharsets.UTF_8), secrets()));
     }
 }

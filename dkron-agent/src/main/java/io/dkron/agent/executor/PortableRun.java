@@ -8,6 +8,7 @@ import io.dkron.agent.platform.ProcessGroup;
 import io.dkron.agent.platform.ProcessLauncher;
 import io.dkron.agent.platform.ProcessTree;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.executor.Run;
@@ -103,7 +104,7 @@ final class PortableRun implements Run {
         try {
             child.convertResult();
         } catch (IOException e) {
-            remark("dkron: the result was not converted to UTF-8: " + e);
+            context.result(ResultValues.invalid("it could not be read: " + e.getMessage()));
         }
         return ended;
     }

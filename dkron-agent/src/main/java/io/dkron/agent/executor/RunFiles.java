@@ -29,7 +29,8 @@ import java.util.stream.Collectors;
  * preallocated; {@code pipe}, for output with secrets; {@code copier}, the pid of the process that writes the output,
  * and {@code lost} if that has failed;
  * {@code stop}, once the node has signalled the run;
- * {@code result} and {@code retry}, which the process creates unless it runs as another user. They outlive both.
+ * {@code result} and {@code retry}, which the process creates unless it runs as another user;
+ * {@code result-masked}, the supervisor's copy of the result without secrets. They outlive both.
  */
 final class RunFiles {
     private static final Logger LOG = System.getLogger(RunFiles.class.getName());

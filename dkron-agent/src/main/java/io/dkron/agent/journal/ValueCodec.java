@@ -146,7 +146,7 @@ final class ValueCodec {
             out.writeInt(exitCode.getAsInt());
         }
         texts(out, report.result().values());
-        text(out, report.result().warning());
+        text(out, report.result().fault());
         texts(out, report.details().values());
     }
 

@@ -171,7 +171,7 @@ public final class Messages {
                 .setOutputSize(report.output().size())
                 .setLost(report.lost())
                 .putAllResult(report.result().values())
-                .setResultWarning(report.result().warning())
+                .setResultWarning(report.result().fault())
                 .putAllDetails(report.details().values())
                 .setReason(report.termination().reasonText());
         report.termination().exitCode().ifPresent(message::setExitCode);

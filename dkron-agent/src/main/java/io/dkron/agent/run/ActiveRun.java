@@ -2,6 +2,7 @@ package io.dkron.agent.run;
 
 import io.dkron.agent.journal.AcceptedRun;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.Termination;
@@ -31,6 +32,7 @@ final class ActiveRun implements RunContext {
     private final AtomicReference<RunDetails> details = new AtomicReference<>(RunDetails.NONE);
     private Optional<Run> run = Optional.empty();
     private volatile Optional<Run.StopReason> stopWanted = Optional.empty();
+    private volatile Optional<ResultValues> givenResult = Optional.empty();
 
     ActiveRun(
             AcceptedRun accepted,
@@ -121,6 +123,18 @@ final class ActiveRun implements RunContext {
     public void describe(String name, String value) {
         String masked = order.secrets().masked(value);
         details.updateAndGet(before -> before.with(name, masked));
+    }
+
+    @Override
+    public void result(ResultValues values) {
+        givenResult = Optional.of(values);
+    }
+
+    /** The result that its executor has set, or else that in its file. Only after its end. */
+    ResultValues readResult() {
+        return givenResult.orElseGet(() -> output.onDisk().isPresent() // else it has no directory
+                ? ResultFileReader.read(resultFile(), accepted.order())
+                : ResultValues.NONE);
     }
 
     @Override

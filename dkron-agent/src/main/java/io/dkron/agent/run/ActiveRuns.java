@@ -120,6 +120,8 @@ final class ActiveRuns {
         }
         RunOrder order = run.order();
         Optional<Executor> executor = executor(order);
+        Optional<String> collision =
+                SecretUse.hasVariables(order.executor()) ? order.variables().upstreamCollision() : Optional.empty();
         try {
             if (executor.isEmpty()) {
                 fail(run, Reason.NOT_STARTED, missing(order));
@@ -129,6 +131,9 @@ final class ActiveRuns {
                         Reason.NOT_STARTED,
                         "never started: the task has a payload, which the plug-in " + order.executor()
                                 + " does not take; use parameters, or payloadKey if it is a program");
+            } else if (collision.isPresent()) {
+                run.describe(RunDetails.RETRY, RunDetails.NEVER); // a retry would get the same results
+                fail(run, Reason.NOT_STARTED, "never started: in the results of its parents, " + collision.get());
             } else {
                 Optional<String> missing = SecretUse.missing(
                         order.executor(), run.accepted().order().config(), order.secrets());
@@ -224,27 +229,21 @@ final class ActiveRuns {
                         && run.printed().onDisk().isPresent()
                 ? RetryHint.read(run.retryFile(), result.finishedAt())
                 : RetryHint.NONE;
-        return new RunReport(
+        String error = retry.warning().isEmpty() ? result.error() : result.error() + "; " + retry.warning();
+        RunReport report = new RunReport(
                 order.id(),
                 order.key(),
                 order.job(),
                 result.state(),
                 result.startedAt(),
                 result.finishedAt(),
-                order.secrets().masked(result.error()),
+                order.secrets().masked(error),
                 tail(run), // before lost(): reading may fail too
                 order.secrets().masked(run.printed().lost()),
                 result.termination(),
-                values(run)
-                        .withWarning(order.variables().upstreamCollision().orElse(""))
-                        .withWarning(retry.warning()),
+                ResultValues.NONE,
                 retry.addTo(run.details().with(RunDetails.PHASE, "")));
-    }
-
-    private static ResultValues values(ActiveRun run) {
-        return run.printed().onDisk().isPresent() // else it has no directory
-                ? ResultFileReader.read(run.resultFile(), run.accepted().order())
-                : ResultValues.NONE;
+        return report.with(run.readResult());
     }
 
     private OutputTail tail(ActiveRun run) {

@@ -1,5 +1,6 @@
 package io.dkron.agent.telemetry;
 
+import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.executor.Executor;
@@ -127,6 +128,11 @@ public final class TracedExecutor implements Executor, AutoCloseable {
         @Override
         public void describe(String name, String value) {
             run.describe(name, value);
+        }
+
+        @Override
+        public void result(ResultValues values) {
+            run.result(values);
         }
 
         @Override

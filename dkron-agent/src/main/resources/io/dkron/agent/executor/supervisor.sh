@@ -100,6 +100,10 @@ while IFS= read -r _dk_d <&3; do
     ( umask "$_dk_u"; [ -z "$_dk_e" ] || _dk_export; . "$_dk_d/order" ) >&9 2>&1 3<&- 5<&- 9>&-
     _dk_s=$?
     if [ -n "$_dk_e" ]; then
+      # A restarted node has forgotten the secrets. It accepts the result only if masking has changed nothing.
+      if [ -f "$_dk_d/result" ] && [ -s "$_dk_d/result" ]; then
+        command eval '_dk_filter | LC_ALL=C sed -f /dev/stdin "$_dk_d/result" | head -c 32769 >"$_dk_d/result-masked"' 2>/dev/null
+      fi
       unset -f _dk_export _dk_filter
       exec 9>&- # sed holds back an unfinished line until its input ends
     fi

@@ -192,7 +192,7 @@ public final class FuzzTargets {
         }
     }
 
-    private static void tar(byte[] input) throws IOException {
+    private static void tar(byte[] input) throws IOException, EngineException {
         TarReader.firstFile(new ByteArrayInputStream(input), 100)
                 .ifPresent(file -> check(file.length <= 100, "the limit holds"));
     }

@@ -3,6 +3,7 @@ package io.dkron.agent.container;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -18,15 +19,22 @@ class TarReaderTest {
         return "\0".repeat(124) + "00000000004" + "\0".repeat(21) + type + "\0".repeat(355);
     }
 
-    private static String read(String archive, int limit) throws IOException {
+    private static String read(String archive, int limit) throws IOException, EngineException {
         var in = new ByteArrayInputStream(archive.getBytes(US_ASCII));
         return new String(TarReader.firstFile(in, limit).orElseThrow(), US_ASCII);
     }
 
     @Test
-    void theFileIsReadUpToTheLimit() throws IOException {
+    void theFileIsReadUpToTheLimit() throws IOException, EngineException {
         assertThat(read(ARCHIVE, 100)).isEqualTo("a=12");
         assertThat(read(ARCHIVE, 2)).isEqualTo("a=");
+    }
+
+    @Test
+    void aLinkIsAnErrorAndNotAMissingFile() {
+        assertThatThrownBy(() -> read(header('2'), 100))
+                .isInstanceOf(EngineException.class)
+                .hasMessage("it is not a regular file");
     }
 
     @ParameterizedTest

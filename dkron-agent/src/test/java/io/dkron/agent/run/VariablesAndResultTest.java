@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The variables that a process gets, and the result that it writes. */
 class VariablesAndResultTest {
@@ -93,16 +95,16 @@ class VariablesAndResultTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
-    void aResultIsReportedUnchangedButForSecretsAlsoAfterAFailure() {
+    void aResultIsReportedUnchangedAlsoAfterAFailure() {
         RunOrder order = shell(
-                        "printf 'v<<END\\n%s\\nEND\\npw=x%s\\n' \"$DKRON_PARAM_V\" \"$A\" >\"$DKRON_RESULT\"; exit 3",
+                        "printf 'v<<END\\n%s\\nEND\\n' \"$DKRON_PARAM_V\" >\"$DKRON_RESULT\"; exit 3",
                         "env_secrets", "A=x", "cwd", "/")
                 .with(SECRETS)
                 .with(variables());
         try (TestNode node = new TestNode(directory)) {
             RunReport report = node.run(order);
             assertThat(report.state()).isEqualTo(ExecutionState.FAILED);
-            assertThat(report.result()).isEqualTo(ResultValues.of(Map.of("v", HOSTILE, "pw", "x***")));
+            assertThat(report.result()).isEqualTo(ResultValues.of(Map.of("v", HOSTILE)));
             assertThat(Messages.report(Messages.of(report)).result()).isEqualTo(report.result());
         }
     }
@@ -113,7 +115,29 @@ class VariablesAndResultTest {
         RunOrder order = shell("echo \"settings=$A\" >\"$DKRON_RESULT\"", "env_secrets", "A=x")
                 .with(new SecretValues(Map.of("x", "USER=pay\nPASSWORD=tulip"), ""));
         try (TestNode node = new TestNode(directory)) {
-            assertThat(node.run(order).result().values()).isEqualTo(Map.of("settings", "***"));
+            assertInvalid(node.run(order), "line 1 contains a secret");
+        }
+    }
+
+    private static void assertInvalid(RunReport report, String fault) {
+        assertThat(report.state()).isEqualTo(ExecutionState.FAILED);
+        assertThat(report.error()).startsWith("invalid result: " + fault);
+        assertThat(report.details().forbidsRetry()).isTrue();
+        assertThat(report.termination().exitCode()).isEmpty();
+        assertThat(report.result().values()).isEmpty();
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
+    void anInvalidResultFailsASuccessButDoesNotChangeAFailure() {
+        String write = "printf 'files=a.csv\\nb.csv\\n' >\"$DKRON_RESULT\"";
+        try (TestNode node = new TestNode(directory)) {
+            assertInvalid(node.run(shell(write)), "line 2 is not KEY=value");
+
+            RunReport failed = node.run(shell(write + "; exit 3"));
+            assertThat(failed.error()).isEqualTo("exit status 3");
+            assertThat(failed.details().forbidsRetry()).isFalse();
+            assertThat(failed.result().values()).isEmpty();
         }
     }
 
@@ -124,8 +148,7 @@ class VariablesAndResultTest {
             RunReport report = node.run(shell("[ -n \"$DKRON_RESULT\" ] && [ ! -e \"$DKRON_RESULT\" ]"));
             assertThat(report.state()).isEqualTo(ExecutionState.SUCCESS);
             assertThat(report.result()).isEqualTo(ResultValues.NONE);
-            assertThat(node.run(shell("mkfifo \"$DKRON_RESULT\"")).result())
-                    .isEqualTo(ResultValues.dropped("it is not a regular file"));
+            assertInvalid(node.run(shell("mkfifo \"$DKRON_RESULT\"")), "it is not a regular file");
         }
     }
 
@@ -154,11 +177,23 @@ class VariablesAndResultTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
-    void aResultThatCannotBeMaskedAfterARestartIsDropped() throws IOException {
-        RunReport report = acrossRestart("echo a=$A >\"$DKRON_RESULT\"", "A=x");
+    void theResultOfAJobWithSecretsSurvivesARestartToo() throws IOException {
+        RunReport report = acrossRestart("printf 'sum=900\\nname=é' >\"$DKRON_RESULT\"", "A=x");
         assertThat(report.state()).isEqualTo(ExecutionState.SUCCESS);
-        assertThat(report.result().values()).isEmpty();
-        assertThat(report.result().warning()).contains("no longer has the secrets");
+        assertThat(report.result().values()).isEqualTo(Map.of("sum", "900", "name", "é"));
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
+    void aJobWithSecretsAndNoResultSucceedsAcrossARestart() throws IOException {
+        assertThat(acrossRestart("true", "A=x").state()).isEqualTo(ExecutionState.SUCCESS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"echo a=$A", "echo a=$A | iconv -t UTF-16LE", "printf %s 'a=\\' u0068unter22"})
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
+    void aSecretInAResultIsNotRevealedAfterARestart(String print) throws IOException {
+        assertInvalid(acrossRestart(print + " >\"$DKRON_RESULT\"", "A=x"), "it may contain a secret");
     }
 
     @Test
@@ -186,18 +221,20 @@ class VariablesAndResultTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
-    void resultsOfTwoParentsThatBecomeOneVariableGetAWarning() {
+    void resultsOfTwoParentsThatBecomeOneVariableKeepTheRunFromStarting() {
         SortedMap<String, SortedMap<String, String>> upstream = new TreeMap<>();
         upstream.put("load", new TreeMap<>(Map.of("eu_rows", "1", "rows", "3")));
         upstream.put("load-eu", new TreeMap<>(Map.of("rows", "2")));
         RunOrder order = shell("echo got=$DKRON_FROM_LOAD_EU_ROWS >$DKRON_RESULT")
                 .with(new RunVariables(new TreeMap<>(), new TreeMap<>(), upstream, true));
         try (TestNode node = new TestNode(directory)) {
-            ResultValues result = node.run(order).result();
+            RunReport report = node.run(order);
 
-            assertThat(result.values()).isEqualTo(Map.of("got", "2"));
-            assertThat(result.warning())
-                    .startsWith("DKRON_FROM_LOAD_EU_ROWS holds rows of load-eu, which hides eu_rows of load:");
+            assertThat(report.result()).isEqualTo(ResultValues.NONE);
+            assertThat(report.details().forbidsRetry()).isTrue();
+            assertThat(report.error())
+                    .startsWith("never started")
+                    .contains("eu_rows of load and rows of load-eu both become DKRON_FROM_LOAD_EU_ROWS");
         }
     }
 
@@ -213,7 +250,8 @@ class VariablesAndResultTest {
             for (String make : List.of("mkfifo", "echo never >$DKRON_RETRY.x; ln -s $DKRON_RETRY.x")) {
                 RunReport report = node.run(shell(make + " $DKRON_RETRY; false"));
                 assertThat(report.details()).isEqualTo(RunDetails.NONE);
-                assertThat(report.result().warning()).isEqualTo("$DKRON_RETRY was ignored: it is not a regular file");
+                assertThat(report.error())
+                        .isEqualTo("exit status 1; $DKRON_RETRY was ignored: it is not a regular file");
             }
         }
     }

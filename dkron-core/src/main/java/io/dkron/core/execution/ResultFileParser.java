@@ -1,99 +1,91 @@
 package io.dkron.core.execution;
 
-import io.dkron.core.job.SecretValues;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Parses one result file. An entry is a line {@code KEY=value}, taken literally; a line {@code export KEY=value}, whose
- * quotes are removed; or {@code KEY<<END}, the lines of the value, and a line {@code END}. Blank lines and comments are
- * skipped; other lines are skipped with a warning.
+ * quotes are removed; or, as in GitHub Actions, {@code KEY<<END}, the lines of the value, and a line {@code END}. Blank
+ * lines and comments are ignored. Any other line makes the whole file invalid.
  */
 final class ResultFileParser {
     // Concatenated files have byte order marks in the middle. Bash's "export -p" writes "declare -x".
     private static final Pattern ENTRY = Pattern.compile(
-            "\uFEFF?(?<export>(?:export|declare -x)[ \t]+)?(?<key>" + ResultValues.KEY + ")(?:=|<<(?=.))",
+            "\uFEFF?(?<export>(?:export|declare -x)[ \t]++)?(?<key>.*?)(?<separator>=|<<(?=.))(?<rest>.*)",
             Pattern.DOTALL);
-    private static final Pattern IGNORED = Pattern.compile("\uFEFF?\\s*(?:#.*)?", Pattern.DOTALL);
-    // No escapes: resolving them could reveal a secret that masking did not recognise in its escaped form.
+    private static final Pattern IGNORED = Pattern.compile("\uFEFF?\\s*+(?:#.*)?", Pattern.DOTALL);
+    // No escapes: resolving them could reveal a secret that was not recognised in its escaped form.
     private static final Pattern SHELL_LITERAL = Pattern.compile("'[^']*'|\"[^\"\\\\$`]*\"|[^\\s'\"\\\\$`;]*");
 
     private final List<String> lines;
-    private final List<String> masked;
-    private final ResultValues.Builder values = new ResultValues.Builder();
-    private String warning = "";
+    private final Map<String, String> values = new LinkedHashMap<>();
+    private int next;
 
-    ResultFileParser(String text, SecretValues secrets) {
+    ResultFileParser(String text) {
         lines = List.of(text.split("\n", -1));
-        // Whole lines are masked, since a secret can span key and value. Masking keeps the line breaks.
-        masked = List.of(secrets.masked(text).split("\n", -1));
     }
 
     ResultValues parse() {
-        int next = 0;
         while (next < lines.size()) {
-            next = readEntry(next) + 1;
-        }
-        return values.build(warning);
-    }
-
-    /** Returns the index of the entry's last line. */
-    private int readEntry(int index) {
-        String line = withoutCr(lines.get(index));
-        Matcher entry = ENTRY.matcher(line);
-        if (!entry.lookingAt()) {
-            if (!IGNORED.matcher(line).matches()) {
-                skip(index, "it is not KEY=value");
+            int number = next + 1;
+            Optional<String> fault = readEntry(lines.get(next++));
+            if (fault.isPresent()) {
+                return ResultValues.invalid("line " + number + " " + fault.get());
             }
-            return index;
         }
-        boolean oneLine = entry.group().endsWith("=");
-        int last = oneLine ? index : findDelimiter(index, line.substring(entry.end()));
-        if (last == lines.size()) {
-            warning = "line " + (index + 1) + " and all after it were skipped: its delimiter does not follow";
-        } else if (!masked.get(index).startsWith(entry.group())) {
-            warning = "a value was skipped: its key contains a secret";
-        } else if (oneLine) {
-            readValue(index, entry);
-        } else {
-            String block = String.join("\n", masked.subList(index + 1, last));
-            values.put(entry.group("key"), isCrlf(index) ? withoutCr(block).replace("\r\n", "\n") : block);
-        }
-        return last;
+        return ResultValues.of(values);
     }
 
-    private void readValue(int index, Matcher entry) {
-        String value = withoutCr(masked.get(index)).substring(entry.end());
-        String word = value.stripTrailing();
-        if (entry.group("export") == null) {
-            values.put(entry.group("key"), value);
-        } else if (SHELL_LITERAL.matcher(word).matches()) {
-            boolean quoted = word.startsWith("'") || word.startsWith("\"");
-            values.put(entry.group("key"), quoted ? word.substring(1, word.length() - 1) : word);
-        } else {
-            skip(index, "its value needs a shell to interpret it; write KEY=value without export");
+    /** Returns what is wrong with the entry that begins with this line, without quoting it. */
+    private Optional<String> readEntry(String line) {
+        if (IGNORED.matcher(line).matches()) {
+            return Optional.empty();
         }
+        Matcher entry = ENTRY.matcher(withoutCr(line));
+        if (!entry.matches()) {
+            return Optional.of("is not KEY=value; write a value of several lines between the lines KEY<<END and END");
+        }
+        String key = entry.group("key");
+        String rest = entry.group("rest");
+        if (!ResultValues.KEY.matcher(key).matches()) {
+            return Optional.of("has an invalid key; " + ResultValues.KEY_RULE);
+        }
+        if (entry.group("separator").equals("<<")) {
+            return readBlock(key, rest, line.endsWith("\r"));
+        }
+        if (entry.group("export") != null) {
+            return readExport(key, rest.stripTrailing());
+        }
+        values.put(key, rest);
+        return Optional.empty();
     }
 
-    private int findDelimiter(int opening, String delimiter) {
-        int index = opening + 1;
-        while (index < lines.size()
-                && !delimiter.equals(isCrlf(opening) ? withoutCr(lines.get(index)) : lines.get(index))) {
-            index++;
+    private Optional<String> readExport(String key, String word) {
+        if (!SHELL_LITERAL.matcher(word).matches()) {
+            return Optional.of("needs a shell to interpret its value; write KEY=value without export");
         }
-        return index;
+        boolean quoted = word.startsWith("'") || word.startsWith("\"");
+        values.put(key, quoted ? word.substring(1, word.length() - 1) : word);
+        return Optional.empty();
     }
 
-    /** In a block whose first line ends with a plain LF, a CR is data. */
-    private boolean isCrlf(int index) {
-        return lines.get(index).endsWith("\r");
-    }
-
-    private void skip(int index, String reason) {
-        if (warning.isEmpty()) {
-            warning = "line " + (index + 1) + " was skipped: " + reason;
+    /** @param crlf whether its first line ends with CRLF; if not, a CR is data */
+    private Optional<String> readBlock(String key, String delimiter, boolean crlf) {
+        StringJoiner block = new StringJoiner("\n");
+        while (next < lines.size()) {
+            String line = crlf ? withoutCr(lines.get(next++)) : lines.get(next++);
+            if (line.equals(delimiter)) {
+                values.put(key, block.toString());
+                return Optional.empty();
+            }
+            block.add(line);
         }
+        return Optional.of("begins a value of several lines, but no later line consists of its delimiter");
     }
 
     private static String withoutCr(String line) {

@@ -1,50 +1,56 @@
 package io.dkron.core.execution;
 
 import io.dkron.core.job.SecretValues;
+import io.dkron.core.json.Json;
 import io.dkron.core.text.SavedText;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * The values that a run hands on to its followers. Each can be the value of an environment variable.
+ * The values that a run hands on to its followers, or the reason why it has none. A result is whole or invalid, never
+ * partial. Each value can be that of an environment variable.
  *
- * @param warning why some or all values were dropped, in one line and without any of their text; usually empty
+ * @param fault why the result is invalid, in one line and without any value; usually empty. It fails a run that would have
+ *     succeeded: see {@link RunReport#with}
  */
-public record ResultValues(SortedMap<String, String> values, String warning) {
+public record ResultValues(SortedMap<String, String> values, String fault) {
     public static final ResultValues NONE = new ResultValues(new TreeMap<>(), "");
 
     /** The size of the largest result file. */
     public static final int MAX_BYTES = 32 << 10;
 
     static final Pattern KEY = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,127}");
+    static final String KEY_RULE = "a key has up to 128 letters, digits and _, and does not begin with a digit";
 
     private static final String NOTE = "result: ";
-    private static final String DROPPED = "dropped: ";
-    private static final String TOO_LARGE = "it is larger than " + (MAX_BYTES >> 10) + " KiB";
+    private static final String TOO_LARGE =
+            "it is larger than " + (MAX_BYTES >> 10) + " KiB; store the data elsewhere and pass on its name";
+    private static final int MAX_QUOTED_KEY = 40;
 
     public ResultValues {
-        values = SortedMaps.copyOf(values);
-        Objects.requireNonNull(warning, "warning");
+        // Agents of 1.0.0 report the valid part of a result together with its fault.
+        values = SortedMaps.copyOf(fault.isEmpty() ? values : Collections.emptySortedMap());
     }
 
-    /** No values, for this reason. */
-    public static ResultValues dropped(String reason) {
-        return new ResultValues(new TreeMap<>(), DROPPED + reason);
+    public static ResultValues invalid(String fault) {
+        return new ResultValues(new TreeMap<>(), fault);
     }
 
-    /** The warning as one of an execution's {@code processor_errors}; empty if there is none. */
+    /** The fault as one of an execution's {@code processor_errors}; empty if there is none. */
     public Optional<String> note() {
-        return warning.isEmpty() ? Optional.empty() : Optional.of(NOTE + warning);
+        return fault.isEmpty() ? Optional.empty() : Optional.of(NOTE + fault);
     }
 
-    /** Whether this is the {@link #note} of a result that was dropped as a whole. */
-    public static boolean isNoteOfDrop(String note) {
-        return note.startsWith(NOTE + DROPPED);
+    /** Whether this is the {@link #note} of an invalid result. */
+    public static boolean isNote(String note) {
+        return note.startsWith(NOTE);
     }
 
     /**
@@ -56,19 +62,31 @@ public record ResultValues(SortedMap<String, String> values, String warning) {
         return parse(file, SecretValues.NONE);
     }
 
-    /** As {@link #parse(byte[])}, with secrets masked. A value is skipped if a secret overlaps its key. */
+    /** As {@link #parse(byte[])}. A file with one of these secrets is invalid, since masking would hand on a wrong value. */
     public static ResultValues parse(byte[] file, SecretValues secrets) {
         if (file.length > MAX_BYTES) {
-            return dropped(TOO_LARGE);
+            return invalid(TOO_LARGE);
         }
-        Optional<String> text = decode(file);
-        if (text.isEmpty()) {
-            return dropped("it is not UTF-8 text");
+        return SavedText.decode(file)
+                .match(
+                        text -> parseText(text, secrets),
+                        problems -> invalid(problems.get(0).message()));
+    }
+
+    private static ResultValues parseText(String text, SecretValues secrets) {
+        if (text.indexOf('\0') >= 0) {
+            return invalid("line " + lineAt(text, text.indexOf('\0')) + " contains NUL: write the whole file as UTF-8");
         }
-        if (text.get().getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) { // UTF-16 can be the shorter form
-            return dropped(TOO_LARGE);
+        int secret = Arrays.mismatch(text.toCharArray(), secrets.masked(text).toCharArray());
+        if (secret >= 0) {
+            return invalid("line " + lineAt(text, secret)
+                    + " contains a secret; leave it out, and give the secret to the job that needs it");
         }
-        return new ResultFileParser(text.get(), secrets).parse();
+        return new ResultFileParser(text).parse();
+    }
+
+    private static long lineAt(String text, int index) {
+        return 1 + text.chars().limit(index).filter(c -> c == '\n').count();
     }
 
     /** The text of a result file in any encoding of Unicode; empty if it is not text. */
@@ -80,29 +98,31 @@ public record ResultValues(SortedMap<String, String> values, String warning) {
 
     /** Values from another source than a file, under the same rules. */
     public static ResultValues of(Map<String, String> given) {
-        Builder values = new Builder();
+        Map<String, String> keysByVariable = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         long bytes = 0;
-        String warning = "";
         for (Map.Entry<String, String> entry : given.entrySet()) {
-            bytes += entry.getKey().length() + 1L + entry.getValue().getBytes(StandardCharsets.UTF_8).length;
-            if (KEY.matcher(entry.getKey()).matches() && entry.getValue().indexOf('\0') < 0) {
-                values.put(entry.getKey(), entry.getValue());
-            } else {
-                warning = "a value was skipped: keys have letters, digits and _, and values have no NUL";
+            String key = entry.getKey();
+            if (!KEY.matcher(key).matches()) {
+                return invalid("the key " + quoted(key) + " is invalid; " + KEY_RULE);
             }
+            if (entry.getValue().indexOf('\0') >= 0) {
+                return invalid("the value of " + key + " contains NUL");
+            }
+            String other = keysByVariable.put(key, key);
+            if (other != null) {
+                return invalid("the keys " + other + " and " + key + " differ only in case, and become one variable");
+            }
+            bytes += key.length() + 1L + entry.getValue().getBytes(StandardCharsets.UTF_8).length;
         }
-        return bytes > MAX_BYTES ? dropped(TOO_LARGE) : values.build(warning);
+        return bytes > MAX_BYTES ? invalid(TOO_LARGE) : new ResultValues(new TreeMap<>(given), "");
     }
 
-    /** @param further is added to the present warning; may be empty */
-    public ResultValues withWarning(String further) {
-        return further.isEmpty()
-                ? this
-                : new ResultValues(values, warning.isEmpty() ? further : warning + "; " + further);
-    }
-
-    public boolean isNone() {
-        return values.isEmpty() && warning.isEmpty();
+    private static String quoted(String key) {
+        String start = key.codePoints()
+                .limit(MAX_QUOTED_KEY)
+                .mapToObj(Character::toString)
+                .collect(Collectors.joining());
+        return new String(Json.write(start), StandardCharsets.UTF_8);
     }
 
     /** About as many bytes as it takes in a message. */
@@ -111,26 +131,6 @@ public record ResultValues(SortedMap<String, String> values, String warning) {
                 .mapToInt(
                         entry -> entry.getKey().length() + entry.getValue().getBytes(StandardCharsets.UTF_8).length + 8)
                 .sum();
-    }
-
-    /** Collects values. Keys that differ only in case become one variable, so the last value counts. */
-    static final class Builder {
-        private final TreeMap<String, String> byVariable = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        private String collision = "";
-
-        void put(String key, String value) {
-            byVariable.put(key, value);
-            String first = byVariable.ceilingKey(key);
-            if (collision.isEmpty() && !key.equals(first)) {
-                collision = "the keys " + first + " and " + key + " become the same variable: the last value counts";
-            }
-        }
-
-        ResultValues build(String warning) {
-            SortedMap<String, String> inNaturalOrder = new TreeMap<>();
-            inNaturalOrder.putAll(byVariable);
-            return new ResultValues(inNaturalOrder, warning).withWarning(collision);
-        }
     }
 
     @Override

@@ -102,10 +102,28 @@ public record RunReport(
         }
     }
 
-    /** This report with a result. */
+    /**
+     * This report with a result. An invalid one turns a success into a failure, or followers would work with missing values.
+     * That failure is not retried, since the work itself is done, and has no exit code, which would meet {@code exit:0}.
+     */
     public RunReport with(ResultValues values) {
+        if (state != ExecutionState.SUCCESS || values.fault().isEmpty()) {
+            return new RunReport(
+                    id, key, job, state, startedAt, finishedAt, error, output, lost, termination, values, details);
+        }
         return new RunReport(
-                id, key, job, state, startedAt, finishedAt, error, output, lost, termination, values, details);
+                id,
+                key,
+                job,
+                ExecutionState.FAILED,
+                startedAt,
+                finishedAt,
+                "invalid result: " + values.fault(),
+                output,
+                lost,
+                Termination.of(Termination.Reason.ERROR),
+                values,
+                details.with(RunDetails.LATE, "").with(RunDetails.RETRY, RunDetails.NEVER));
     }
 
     /** The bytes of its output and its result, by which batches of reports are bounded. */

@@ -199,13 +199,15 @@ public record RunVariables(
     public SortedMap<String, String> environment() {
         SortedMap<String, String> all = new TreeMap<>(run);
         params.forEach((name, value) -> all.put(JobParameter.variable(name), value));
-        // In the order of the names: of the keys B_C of job a and C of job a_b, the latter counts.
         upstream.forEach(
                 (job, result) -> result.forEach((key, value) -> all.put(upstreamPrefix(job) + upper(key), value)));
         return Collections.unmodifiableSortedMap(all);
     }
 
-    /** A warning if results of different parents become the same variable. It names the first case, and no value. */
+    /**
+     * Why {@link #environment} cannot hold all results: those of different parents become the same variable, as the keys B_C of
+     * job a and C of job a_b do. It names the first case, and no value.
+     */
     public Optional<String> upstreamCollision() {
         Map<String, String> owners = new HashMap<>();
         List<String> collisions = new ArrayList<>();
@@ -213,7 +215,7 @@ public record RunVariables(
             String variable = upstreamPrefix(job) + upper(key);
             String hidden = owners.put(variable, key + " of " + job);
             if (hidden != null) {
-                collisions.add(variable + " holds " + key + " of " + job + ", which hides " + hidden);
+                collisions.add(hidden + " and " + key + " of " + job + " both become " + variable);
             }
         }));
         String more = collisions.size() > 1 ? " (and " + (collisions.size() - 1) + " more)" : "";

@@ -1,5 +1,6 @@
 package io.dkron.core.executor;
 
+import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunOrder;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,12 +16,18 @@ public interface RunContext {
     Path directory();
 
     /**
-     * The file to which the run may write its result, in the format of {@link io.dkron.core.execution.ResultValues#parse}. The
-     * node reads it when the run has ended, and masks secrets. It does not exist before.
+     * The file to which the run may write its result, in the format of {@link ResultValues#parse}. The node reads it
+     * when the run has ended, and fails the run if it is invalid. It does not exist before.
      */
     default Path resultFile() {
         return directory().resolve("result");
     }
+
+    /**
+     * Sets the result in place of {@link #resultFile}, before the run ends. For an executor that fetches the result from elsewhere,
+     * and has checked it for secrets itself. Safe from any thread. A restarted node has forgotten it.
+     */
+    default void result(ResultValues values) {}
 
     /**
      * The file to which the run may write {@code never}, or the time or delay of its retry. The node reads it when the run has

@@ -95,7 +95,7 @@ public final class SecretUse {
     }
 
     /** Whether the executor has the keys {@code env} and {@code env_secrets}. */
-    static boolean hasVariables(String executor) {
+    public static boolean hasVariables(String executor) {
         return executor.equals("shell") || ContainerConfig.isContainerExecutor(executor);
     }
 

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param execution its id
  * @param error the first line of its output, which is the reason, and the end; empty after a success
  * @param values its result
- * @param omitted it had a result that is not kept: one larger than {@link #MAX_VALUES}, or one that was dropped before
+ * @param omitted it had a result that is not kept. Only attempts that failed, or that 1.0.0 has stored, can have that
  */
 public record TaskResult(
         String execution, Termination termination, String error, SortedMap<String, String> values, boolean omitted) {
@@ -30,13 +30,20 @@ public record TaskResult(
 
     public static TaskResult of(Execution ended) {
         byte[] output = ended.success() ? new byte[0] : ended.output().bytes();
-        boolean fits = Json.write(ended.result()).length <= MAX_VALUES;
         return new TaskResult(
                 ended.id().toString(),
                 ended.termination(),
                 shortened(output).strip(),
-                fits ? ended.result() : new TreeMap<>(),
-                !fits || ended.processorErrors().stream().anyMatch(ResultValues::isNoteOfDrop));
+                ended.result(),
+                ended.processorErrors().stream().anyMatch(ResultValues::isNote));
+    }
+
+    /** The result of an attempt, or its fault if the task's record cannot keep it whole. */
+    public static ResultValues checked(ResultValues result) {
+        return result.values().isEmpty() || Json.write(result.values()).length <= MAX_VALUES
+                ? result
+                : ResultValues.invalid("it is larger than " + (MAX_VALUES >> 10)
+                        + " KiB as JSON, the limit for tasks; store the data elsewhere and pass on its name");
     }
 
     private static String shortened(byte[] output) {

@@ -209,11 +209,16 @@ final class WorkerCallReader {
                 details(report, state));
     }
 
+    /** A wrong result fails its run and not the request, which the worker would repeat forever. */
     private static ResultValues result(JsonFields report) {
-        String whyDropped = line(report.text("result_dropped", ""), MAX_MESSAGE);
-        return whyDropped.isEmpty()
-                ? ResultValues.of(report.texts("result", (key, value) -> asText(value)))
-                : ResultValues.dropped(whyDropped);
+        String whyDropped = report.text("result_dropped", "");
+        if (!whyDropped.isEmpty()) {
+            return ResultValues.invalid("the worker could not send it: " + line(whyDropped, MAX_MESSAGE));
+        }
+        Optional<Object> noObject = report.raw("result").filter(sent -> !(sent instanceof Map));
+        return noObject.isPresent()
+                ? ResultValues.invalid("it must be an object, not " + Json.kind(noObject.get()))
+                : ResultValues.of(report.texts("result", (key, value) -> asText(value)));
     }
 
     private static Reason reason(JsonFields failure) {

@@ -8,6 +8,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.ResultValues;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
@@ -28,6 +29,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -191,12 +193,32 @@ class RunVariablesTest {
     }
 
     @Test
-    void aResultIsStoredWithItsWarning() {
-        bench.save(Bench.manual("a"));
+    void aPartialResultFromAnOlderAgentFailsItsRunWithoutARetry() {
+        bench.save(retried());
         bench.run("a");
-        report(bench.orders.get(0), 0, new ResultValues(new TreeMap<>(Map.of("rows", "42")), "line 2 was skipped"));
-        assertThat(bench.executions("a").get(0).result()).isEqualTo(Map.of("rows", "42"));
-        assertThat(bench.executions("a").get(0).processorErrors()).containsExactly("result: line 2 was skipped");
+        RunOrder order = bench.orders.get(0);
+        RunReport partial = new RunReport(
+                order.id(),
+                order.key(),
+                JOB,
+                ExecutionState.SUCCESS,
+                bench.now,
+                bench.now,
+                "",
+                OutputTail.EMPTY,
+                "",
+                new Termination(Optional.empty(), OptionalInt.of(0)),
+                new ResultValues(new TreeMap<>(Map.of("rows", "42")), "line 2 was skipped"),
+                RunDetails.NONE);
+
+        bench.step(new Event.Reported(bench.now, order.key().node(), List.of(partial)));
+
+        assertThat(bench.executions("a")).hasSize(1);
+        Execution ended = bench.executions("a").get(0);
+        assertThat(ended.state()).isEqualTo(ExecutionState.FAILED);
+        assertThat(ended.termination()).isEqualTo(Termination.of(Termination.Reason.ERROR));
+        assertThat(ended.output().bytes()).asString().isEqualTo("invalid result: line 2 was skipped\n");
+        assertThat(ended.result()).isEmpty();
     }
 
     @Test
@@ -211,10 +233,10 @@ class RunVariablesTest {
         report(bench.orders.get(0), 256_000, ResultValues.of(Map.of("quotes", "\"".repeat(32_000))));
         report(bench.orders.get(1), 256_000, ResultValues.of(Map.of("controls", "\1".repeat(32_000))));
         List<Execution> ended =
-                bench.executions("a").stream().filter(Execution::success).toList();
+                bench.executions("a").stream().filter(e -> e.state().ended()).toList();
         assertThat(ended)
-                .extracting(e -> e.result().keySet() + " " + e.processorErrors())
-                .containsExactlyInAnyOrder("[quotes] []", "[] [result: dropped: it is too large for the store]");
+                .extracting(e -> e.success() + " " + e.result().keySet() + " " + e.processorErrors())
+                .containsExactlyInAnyOrder("true [quotes] []", "false [] [result: it is too large for the store]");
     }
 
     @Test

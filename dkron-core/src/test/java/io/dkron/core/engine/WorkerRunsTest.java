@@ -456,6 +456,41 @@ class WorkerRunsTest {
         assertThat(only().processorErrors()).singleElement().asString().contains("larger than 32 KiB");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'result':{'a':'1','b-c':'2'}",
+                "'result':{'a':'1','A':'2'}",
+                "'result':{'a':'\\u0000'}",
+                "'result':['a']",
+                "'result':'a=1'",
+                "'result_dropped':'it is no JSON'"
+            })
+    void anInvalidResultFailsItsRunWithoutARetryAndIsNotSentAgain(String result) {
+        a.register("1", "{'name':'mail','retries':2}");
+        String run = a.take(JOB);
+
+        List<String> done = a.report(run, "'state':'success','output':'sent'," + result);
+
+        assertThat(done).containsExactly(run);
+        assertThat(only().state()).isEqualTo(ExecutionState.FAILED);
+        assertThat(only().result()).isEmpty();
+        assertThat(output(only())).startsWith("invalid result: ").endsWith("\nsent");
+    }
+
+    @Test
+    void aFailureWithAnInvalidResultKeepsItsErrorAndItsRetry() {
+        a.register("1", "{'name':'mail','retries':2}");
+
+        a.report(a.take(JOB), "'state':'failed','error':'no mail','result':{'a':'1','b-c':'2'}");
+
+        List<Execution> attempts = bench.executions(JOB);
+        assertThat(attempts).hasSize(2);
+        assertThat(output(attempts.get(0))).isEqualTo("no mail\n");
+        assertThat(attempts.get(0).result()).isEmpty();
+        assertThat(attempts.get(0).processorErrors()).singleElement().asString().contains("\"b-c\" is invalid");
+    }
+
     @Test
     void afterARollbackOfTheStoreNoRunWithoutAClaimIsOffered() {
         a.register("1", "{'name':'mail','retries':1,'retry_delay':'5s'}");

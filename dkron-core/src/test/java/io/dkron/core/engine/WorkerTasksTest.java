@@ -60,7 +60,7 @@ class WorkerTasksTest {
 
     @ParameterizedTest
     @CsvSource({"0,,false", "4000,,false", "4100,,true", "40000,,true", "0,it is no JSON,true"})
-    void aTaskSaysWhetherItsResultWasLeftOut(int size, String dropped, boolean omitted) {
+    void aTaskKeepsItsWholeResultOrFails(int size, String dropped, boolean fails) {
         join(worker, "{'name':'mail','tasks':{}}");
         add("mail", "'key':'a'");
         String run = Json.text(take(worker, 1).get(0), "id");
@@ -70,9 +70,10 @@ class WorkerTasksTest {
                 run, "'state':'success'" + result + (dropped == null ? "" : ",'result_dropped':'" + dropped + "'"));
 
         TaskResult last = task("a").attempts().last().orElseThrow();
-        assertThat(task("a").state()).isEqualTo(TaskState.SUCCESS);
-        assertThat(last.omitted()).isEqualTo(omitted);
-        assertThat(last.values()).hasSize(size == 0 || omitted ? 0 : 1);
+        assertThat(task("a").state()).isEqualTo(fails ? TaskState.FAILED : TaskState.SUCCESS);
+        assertThat(last.error().startsWith("invalid result: ")).isEqualTo(fails);
+        assertThat(last.omitted()).isEqualTo(fails);
+        assertThat(last.values()).hasSize(size == 0 || fails ? 0 : 1);
     }
 
     @Test

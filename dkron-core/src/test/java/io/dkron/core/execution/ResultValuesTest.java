@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ResultValuesTest {
@@ -26,40 +27,53 @@ class ResultValuesTest {
         assertThat(result.values())
                 .isEqualTo(
                         Map.of("a", " \"x\" $(y) =<<z ", "empty", "", "text", "one\n\nb=2", "none", "", "last", "é"));
-        assertThat(result.warning()).isEmpty();
+        assertThat(result.fault()).isEmpty();
+    }
+
+    private static void assertInvalid(ResultValues result, String fault) {
+        assertThat(result.values()).isEmpty();
+        assertThat(result.fault()).startsWith(fault).doesNotContain("hunter22");
     }
 
     @Test
-    void ofKeysThatBecomeOneVariableTheLastValueCounts() {
-        assertThat(parse("rows=1\nROWS=2\n").values()).isEqualTo(Map.of("rows", "2"));
+    void theLastValueOfAKeyCounts() {
+        assertThat(parse("rows=1\nrows=2").values()).isEqualTo(Map.of("rows", "2"));
     }
 
     @Test
-    void otherLinesAreSkippedWithAWarningThatDoesNotQuoteThem() {
-        ResultValues result = parse("a=1\nhunter22\nb-c=2\nd=3\n");
-        assertThat(result.values()).containsOnlyKeys("a", "d");
-        assertThat(result.warning()).isEqualTo("line 2 was skipped: it is not KEY=value");
-        assertThat(parse("a=1\nb<<END\nc=2\n").values()).containsOnlyKeys("a");
+    void keysThatBecomeOneVariableAreInvalid() {
+        assertInvalid(parse("rows=1\nROWS=2\n"), "the keys rows and ROWS differ only in case");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "hunter22, is not KEY=value",
+        "b<<, is not KEY=value",
+        "hunter22-c=2, has an invalid key",
+        "'b = 2', has an invalid key",
+        "=2, has an invalid key",
+        "1b<<END, has an invalid key",
+        "b<<hunter22, begins a value of several lines"
+    })
+    void oneWrongLineInvalidatesTheFileAndIsNotQuoted(String line, String fault) {
+        assertInvalid(parse("a<<END\nx\nEND\n" + line + "\nd=3\nEND\n"), "line 4 " + fault);
     }
 
     @Test
-    void aFileThatIsTooLargeOrNoTextIsDropped() {
+    void aFileThatIsTooLargeOrNoTextIsInvalid() {
         String largest = "a=" + "x".repeat(ResultValues.MAX_BYTES - 2);
         assertThat(parse(largest).values()).containsOnlyKeys("a");
-        assertThat(parse(largest + "\n")).isEqualTo(ResultValues.dropped("it is larger than 32 KiB"));
-        assertThat(parse("a=\0")).isEqualTo(ResultValues.dropped("it is not UTF-8 text"));
-        assertThat(ResultValues.parse(new byte[] {'a', '=', (byte) 0xff}).values())
-                .isEmpty();
+        assertInvalid(parse(largest + "\n"), "it is larger than 32 KiB");
+        assertInvalid(parse("a=1\nb=\0"), "line 2 contains NUL");
+        assertInvalid(ResultValues.parse("a=1\nb=müller".getBytes(StandardCharsets.ISO_8859_1)), "line 2 is not UTF-8");
     }
 
     @Test
     void valuesFromAMapObeyTheSameRules() {
-        ResultValues result = ResultValues.of(Map.of("a", "x\ny", "b c", "1"));
-        assertThat(result.values()).isEqualTo(Map.of("a", "x\ny"));
-        assertThat(result.warning()).isNotEmpty();
-        assertThat(ResultValues.of(Map.of("a", "x".repeat(ResultValues.MAX_BYTES)))
-                        .values())
-                .isEmpty();
+        assertThat(ResultValues.of(Map.of("a", "x\ny")).values()).isEqualTo(Map.of("a", "x\ny"));
+        assertInvalid(ResultValues.of(Map.of("a", "1", "b\nc", "1")), "the key \"b\\nc\" is invalid");
+        assertInvalid(ResultValues.of(Map.of("a", "\0")), "the value of a contains NUL");
+        assertInvalid(ResultValues.of(Map.of("a", "x".repeat(ResultValues.MAX_BYTES))), "it is larger");
     }
 
     @ParameterizedTest
@@ -72,27 +86,20 @@ class ResultValuesTest {
                 "first\ntulip=",
                 "tulip<<LAST\ntulip2\nLAST"
             })
-    void aSecretThatLooksLikeEntriesIsInNoKeyValueOrWarning(String secret) {
+    void aSecretThatLooksLikeEntriesIsInNoKeyValueOrFault(String secret) {
         for (String file : List.of(secret, "a=" + secret, "a_" + secret, "a<<END\n" + secret + "\nEND")) {
             ResultValues result = parse(file + "\nrows=7\n", secret);
 
-            assertThat(result.values() + result.warning()).as(file).doesNotContain("tulip", "pay");
-            assertThat(result.values()).as(file).containsEntry("rows", "7");
+            assertInvalid(result, "line ");
+            assertThat(result.fault()).as(file).contains("contains a secret").doesNotContain("tulip", "pay");
         }
     }
 
     @Test
-    void maskingDoesNotChangeWhereAValueEnds() {
-        assertThat(parse("a<<LAST\ntulip\nb=1\nLAST\ntulip<<END\nc=1\nEND", "tulip\nLAST")
-                        .values())
-                .isEqualTo(Map.of("a", "***\nb=1"));
-    }
-
-    @Test
-    void secretsAreMaskedInValuesAndDroppedAsKeys() {
-        ResultValues result = parse("a=x hunter22 y\nhunter22=1\nb=\n", "hunter22");
-        assertThat(result.values()).isEqualTo(Map.of("a", "x *** y", "b", ""));
-        assertThat(result.warning()).isEqualTo("a value was skipped: its key contains a secret");
+    void aSecretInvalidatesTheResultInsteadOfChangingAValue() {
+        assertInvalid(parse("a=1\nb=x hunter22 y\n", "hunter22"), "line 2 contains a secret");
+        assertInvalid(parse("hunter22=1", "hunter22"), "line 1 contains a secret");
+        assertThat(parse("a=hunter2 é", "hunter22").values()).isEqualTo(Map.of("a", "hunter2 é"));
     }
 
     @ParameterizedTest
@@ -106,7 +113,7 @@ class ResultValuesTest {
     @Test
     void theSizeLimitAlsoHoldsAfterDecoding() {
         byte[] file = ("a=" + "€".repeat(12_000)).getBytes(StandardCharsets.UTF_16);
-        assertThat(ResultValues.parse(file).warning()).contains("larger");
+        assertThat(ResultValues.parse(file).fault()).contains("larger");
     }
 
     @Test
@@ -123,16 +130,7 @@ class ResultValuesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1 b=2", "$HOME", "\"hunter\\$22\"", "'it'\\''s'", "'open", "1;"})
-    void anExportThatNeedsAShellIsSkippedWithAWarning(String value) {
-        ResultValues result = parse("export a=" + value, "hunter$22");
-        assertThat(result.values()).isEmpty();
-        assertThat(result.warning()).startsWith("line 1 was skipped: its value needs a shell");
-    }
-
-    @Test
-    void keysThatBecomeOneVariableGetAWarningBesideOthers() {
-        assertThat(parse("rows=1\nROWS=2\n?").warning()).contains("line 3", "rows and ROWS become the same variable");
-        assertThat(ResultValues.of(Map.of("rows", "1", "ROWS", "2")).warning()).contains("become the same variable");
-        assertThat(parse("rows=1\nrows=2")).isEqualTo(ResultValues.of(Map.of("rows", "2")));
+    void anExportThatNeedsAShellIsInvalid(String value) {
+        assertInvalid(parse("export a=" + value, "hunter$22"), "line 1 needs a shell");
     }
 }

@@ -206,9 +206,9 @@ class ContainerRunIT {
         go();
 
         RunReport report = node.result(order);
-        assertThat(report.error()).isEmpty();
+        assertThat(report.error()).startsWith("invalid result: line 1 contains a secret");
         assertThat(text(report)).isEqualTo("before ***\nafter ***\n");
-        assertThat(report.result().values()).isEqualTo(Map.of("t", "***"));
+        assertThat(report.result().values()).isEmpty();
     }
 
     @Test

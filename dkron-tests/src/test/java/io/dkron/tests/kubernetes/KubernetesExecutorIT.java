@@ -103,10 +103,9 @@ class KubernetesExecutorIT {
                 .isEqualTo("batch/" + name);
 
         kubernetes.print(pod, "2");
-        kubernetes.setContainer(pod, "Succeeded", "terminated: {exitCode: 0, message: \"rows=7\\nleak=hunter22\\n\"}");
+        kubernetes.setContainer(pod, "Succeeded", "terminated: {exitCode: 0, message: \"rows=7\\n\"}");
 
-        assertThat(dkron.awaitSuccess("first", "1 ***\n2").path("result"))
-                .hasToString("{\"leak\":\"***\",\"rows\":\"7\"}");
+        assertThat(dkron.awaitSuccess("first", "1 ***\n2").path("result")).hasToString("{\"rows\":\"7\"}");
         until(() -> kubectl.run("get jobs,pods,secrets -o name").isBlank());
     }
 
@@ -225,7 +224,7 @@ class KubernetesExecutorIT {
     }
 
     @Test
-    void aPayloadIsMountedFromTheSecretAndACutResultIsDropped() {
+    void aPayloadIsMountedFromTheSecretAndACutResultFailsTheRun() {
         dkron.addTask(job("task"), "[1]");
         String pod = kubernetes.runPod("task", "");
         String secret = kubectl.list("pods", "task")
@@ -238,9 +237,8 @@ class KubernetesExecutorIT {
 
         kubernetes.setContainer(pod, "Succeeded", "terminated: {exitCode: 0, message: a=" + "x".repeat(4094) + "}");
 
-        JsonNode run = dkron.awaitEnd("task");
+        JsonNode run = dkron.awaitFailure("task", "error", "invalid result", "shorter than 4096 bytes");
         assertThat(run.path("result")).isEmpty();
-        assertThat(run.path("processor_errors").toString()).contains("shorter than 4096 bytes");
     }
 
     @Test

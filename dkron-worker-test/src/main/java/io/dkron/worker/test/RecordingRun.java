@@ -3,30 +3,28 @@ package io.dkron.worker.test;
 import io.dkron.client.TaskRequest;
 import io.dkron.worker.JobRun;
 import io.dkron.worker.internal.PlannedRun;
+import io.dkron.worker.internal.RunResult;
 import io.dkron.worker.internal.StepEnd;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
 /** Keeps what a method reports, within the limits of a real worker. Thread-safe. */
 final class RecordingRun implements JobRun {
-    private static final int MAX_RESULT_BYTES = 32 * 1024;
-
     private final PlannedRun input;
     private final int attempt;
     private final StringWriter printed = new StringWriter();
-    private volatile Map<String, String> result = Map.of();
+    private final RunResult result;
     private volatile double fraction;
 
     RecordingRun(PlannedRun input, int attempt) {
         this.input = input;
         this.attempt = attempt;
+        this.result = new RunResult(input.task().isPresent());
     }
 
     @Override
@@ -109,17 +107,8 @@ final class RecordingRun implements JobRun {
     }
 
     @Override
-    public synchronized void result(String key, String value) {
-        Map<String, String> next = new HashMap<>(result);
-        next.put(key, value);
-        int bytes = next.entrySet().stream()
-                .mapToInt(entry -> (entry + "\n").getBytes(StandardCharsets.UTF_8).length)
-                .sum();
-        if (!key.matches("[A-Za-z_][A-Za-z0-9_]*") || bytes > MAX_RESULT_BYTES) {
-            throw new IllegalArgumentException("a result has at most 32 KiB, and keys of letters, digits and _ with no"
-                    + " digit first; \"" + key + "\" does not fit");
-        }
-        result = Map.copyOf(next);
+    public void result(String key, String value) {
+        result.put(key, value);
     }
 
     @Override
@@ -132,7 +121,7 @@ final class RecordingRun implements JobRun {
     }
 
     Map<String, String> result() {
-        return result;
+        return result.values();
     }
 
     double fraction() {

@@ -56,6 +56,16 @@ class TestWorkerTest {
     }
 
     @Test
+    void anInvalidResultFailsTheRunWithoutARetry() {
+        jobs.add(JobDeclaration.named("a").withRetries(2), run -> run.result("b-c", "1"));
+
+        List<Attempt> attempts = worker().run("a");
+
+        assertThat(attempts).hasSize(1);
+        assertThat(attempts.get(0).failure().orElseThrow()).hasMessageStartingWith("invalid result: the key \"b-c\"");
+    }
+
+    @Test
     void aFollowerGetsTheResultsOnceAllParentsHaveSucceeded() {
         jobs.add(JobDeclaration.named("a").withRetries(2), run -> run.result("n", "" + 10 / (run.attempt() - 1)));
         jobs.add(JobDeclaration.named("b"), run -> run.result("n", "2"));

@@ -18,6 +18,7 @@ import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.execution.Termination;
+import io.dkron.core.task.TaskResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -158,13 +159,13 @@ public final class Reports {
                 report.details());
     }
 
-    private void take(JobEntry entry, Execution execution, String node, RunReport report, Instant now) {
-        Execution known = execution.with().key(report.key()).build();
+    private void take(JobEntry entry, Execution execution, String node, RunReport sent, Instant now) {
+        Execution known = execution.with().key(sent.key()).build();
         entry.update(known); // one whose record was unreadable has its key again
         runs.add(known);
         results.books().watch().started(entry, known, now);
-        ResultValues result = storable(known, report.result());
-        Execution withResult = known.with().result(result.values()).build();
+        RunReport report = sent.with(storable(known, sent.result()));
+        Execution withResult = known.with().result(report.result().values()).build();
         OutputTail output = Outputs.withError(report.error(), report.output(), sizes.output(outputLimit, withResult));
         Instant started = start(known, report);
         Duration behind = behind(known.startedAt(), started);
@@ -173,7 +174,7 @@ public final class Reports {
                 .with()
                 .termination(termination(report))
                 .details(report.details())
-                .processorErrors(losses(report, result))
+                .processorErrors(losses(report))
                 .build();
         if (entry.definition().processors().isEmpty()) {
             store(entry, ended, node, now);
@@ -182,20 +183,21 @@ public final class Reports {
         }
     }
 
-    private ResultValues storable(Execution execution, ResultValues result) {
+    private ResultValues storable(Execution execution, ResultValues sent) {
+        ResultValues result = execution.input().task().isPresent() ? TaskResult.checked(sent) : sent;
         return result.values().isEmpty()
                         || sizes.holdsResult(
                                 execution.with().result(result.values()).build())
                 ? result
-                : ResultValues.dropped("it is too large for the store").withWarning(result.warning());
+                : ResultValues.invalid("it is too large for the store");
     }
 
-    private static List<String> losses(RunReport report, ResultValues result) {
+    private static List<String> losses(RunReport report) {
         List<String> losses = new ArrayList<>(0);
         if (!report.lost().isEmpty()) {
             losses.add("output: " + report.lost());
         }
-        result.note().ifPresent(losses::add);
+        report.result().note().ifPresent(losses::add);
         return losses;
     }
 

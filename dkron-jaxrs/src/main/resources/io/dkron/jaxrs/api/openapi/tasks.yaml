@@ -192,7 +192,7 @@ components:
         reason: {type: string}
         error: {type: string}
         result: {type: object, additionalProperties: {type: string}}
-        result_omitted: {type: boolean, description: 'true if it had a result that is not kept, such as one above 4 KiB'}
+        result_omitted: {type: boolean, description: 'true if its result was invalid, such as one above 4 KiB'}
         exit_code: {type: integer}
         progress: {type: number, description: 'of its running method, 0 to 1; only when it is read by its key'}
         message: {type: string, description: the status line that goes with progress}

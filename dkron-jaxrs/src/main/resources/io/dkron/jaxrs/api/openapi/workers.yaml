@@ -166,7 +166,7 @@ paths:
                       message: {type: string}
                       error: {type: string}
                       reason: {type: string, enum: [error, timeout, node-stopped]}
-                      result_dropped: {type: string, description: why the worker cannot send the method's result}
+                      result_dropped: {type: string, description: why the worker cannot send the method's result; fails the run}
                       late: {type: boolean, description: 'of success: the method completed after its time limit'}
                       retry: {type: boolean, description: 'of failed: false if a retry is pointless'}
                       retry_at: {type: string, format: date-time, description: 'of failed: when to retry'}
