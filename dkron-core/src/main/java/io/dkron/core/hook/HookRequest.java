@@ -26,7 +26,7 @@ public record HookRequest(Function<String, Optional<String>> headers, byte[] bod
 
     /** The sender's own id for the delivery, for people. It may be unsigned. */
     public String label() {
-        return Stream.of("X-GitHub-Delivery", "webhook-id", "Idempotency-Key")
+        return Stream.of("X-GitHub-Delivery", "X-Gitea-Delivery", "X-Request-UUID", "webhook-id", "Idempotency-Key")
                 .flatMap(name -> header(name).stream())
                 .findFirst()
                 .orElse("");

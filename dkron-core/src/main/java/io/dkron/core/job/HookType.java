@@ -49,7 +49,7 @@ final class HookType extends FieldType<Optional<JobHook>> {
                     "dedupe",
                     ValueSchema.DURATION,
                     "Equal bodies count once for",
-                    "Only for a token without an Idempotency-Key. 24h by default and at most; with 0s each delivery starts a run."),
+                    "Only for a token without an Idempotency-Key; at most 24h. Empty: each delivery starts a run."),
             new Key(
                     "accept_skipped",
                     ValueSchema.of(ValueSchema.Type.BOOLEAN),
@@ -125,14 +125,6 @@ final class HookType extends FieldType<Optional<JobHook>> {
                     path,
                     "needs a JSON Pointer such as /action, or a header such as header:X-GitHub-Event");
         }
-    }
-
-    static Optional<String> warning(JobDefinition job) {
-        return job.get(JobFields.HOOK)
-                .filter(hook ->
-                        hook.verify() == JobHook.Scheme.TOKEN && hook.dedupe().isEmpty())
-                .map(hook -> "deliveries with an equal body and no Idempotency-Key start one run in 24 hours;"
-                        + " set hook.dedupe to 0s to run each, or to 24h to keep this");
     }
 
     /** A hook can give values only to the job's parameters, and must give one to each that has no default. */

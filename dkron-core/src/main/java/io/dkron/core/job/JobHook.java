@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param secret name of the secret that the sender knows too
  * @param params by name of a parameter: the JSON Pointer to its value in the body
  * @param when by JSON Pointer: the value that the body must have there; likewise by {@code header:NAME}
- * @param dedupe for how long an equal body is a repetition, as the user wrote it; empty for the default
+ * @param dedupe for how long an equal body is a repetition, as the user wrote it; empty if it never is
  * @param acceptSkipped whether a skipped delivery is answered as accepted
  */
 public record JobHook(

@@ -115,7 +115,6 @@ public final class JobRules {
             doubts.add("executor", "no live member has executor " + job.executor());
         }
         Jitter.warning(job).ifPresent(text -> doubts.add("jitter", text));
-        HookType.warning(job).ifPresent(text -> doubts.add("hook.dedupe", text));
         CappedFieldWarnings.of(job, doubts);
         CallDoubts.of(job, doubts);
         ShellDoubts.of(job, doubts);

@@ -174,9 +174,9 @@ public final class HookReceiver {
         }
 
         Request identifiedBy(String identity) {
-            Duration window = hook.dedupeWindow()
-                    .filter(any -> HookVerifier.dedupeApplies(hook, identity))
-                    .orElse(KeyQuota.Room.DAY.kept());
+            Duration window = HookVerifier.dedupeApplies(hook, identity)
+                    ? hook.dedupeWindow().orElse(Duration.ZERO)
+                    : KeyQuota.Room.DAY.kept();
             // A client's own key cannot contain a tab, so no client can take this id first.
             return window.isZero()
                     ? unique()
@@ -198,7 +198,7 @@ public final class HookReceiver {
                 .thenCompose(outcome -> {
                     if (outcome instanceof Outcome.Repeated) {
                         runs.release(verified.uid()); // or a replayed delivery could crowd out new ones
-                        return note(verified, HookDelivery.Result.REPEATED, whyRepeated(verified.hook(), request));
+                        return repeated(verified, request);
                     }
                     if (outcome instanceof Outcome.Delivered delivered) {
                         return done(verified.handled(delivered.delivery()));
@@ -210,11 +210,22 @@ public final class HookReceiver {
                 });
     }
 
-    private static String whyRepeated(JobHook hook, Request request) {
+    private CompletionStage<Reply> repeated(Verified verified, Request request) {
+        // A forge sends an id with each delivery. Without one, this may be a new call of a script that looks like a
+        // replay. It
+        // cannot be run safely, so the sender must not be told that it was accepted.
+        if (verified.hook().verify() == JobHook.Scheme.GITHUB
+                && verified.delivery().label().isEmpty()) {
+            return note(
+                    verified,
+                    HookDelivery.Result.SKIPPED,
+                    "an equal body was accepted within 24 hours, so this could be a replay; add a unique value to each body");
+        }
         String reason = "an earlier copy of it was accepted";
-        return HookVerifier.dedupeApplies(hook, request.id())
-                ? reason + "; to run equal bodies more often, shorten hook.dedupe or send an Idempotency-Key"
-                : reason;
+        return note(
+                verified,
+                HookDelivery.Result.REPEATED,
+                HookVerifier.dedupeApplies(verified.hook(), request.id()) ? reason + " within hook.dedupe" : reason);
     }
 
     /** Lists a delivery that starts nothing. Its outcome is known here, so the sender gets it even if it cannot be listed. */

@@ -153,26 +153,19 @@ class HooksAndBackfillsIT {
     }
 
     @Test
-    void theCheckOfAJobAndARepetitionPointToDedupe() {
-        saveHook("token");
+    void withDedupeAnEqualBodyIsARepetition() {
+        saveHook("token", job -> job.withObject("/hook").put("dedupe", "1h"));
         remind("a");
         await("the run")
                 .atMost(TIMEOUT)
                 .until(() -> api.job("asked").path("success_count").asInt() == 1);
 
         assertThat(remind("a").path("detail").asText()).contains("hook.dedupe");
-        assertThat(api.post("/v1/jobs/validate", api.job("asked").toString()).text())
-                .contains("hook.dedupe");
     }
 
     @Test
     void withoutDedupeEachDeliveryWithTheRightHeaderStartsARun() {
-        saveHook(
-                "token",
-                job -> job.withObject("/hook")
-                        .put("dedupe", "0s")
-                        .putObject("when")
-                        .put("header:X-Event", "a"));
+        saveHook("token", job -> job.withObject("/hook").putObject("when").put("header:X-Event", "a"));
 
         assertThat(List.of(remind("a"), remind("b"), remind("a")))
                 .extracting(answer -> answer.path("outcome").asText())

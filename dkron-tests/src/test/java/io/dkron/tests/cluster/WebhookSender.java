@@ -58,7 +58,14 @@ final class WebhookSender implements AutoCloseable {
         Node server = servers.get(requests++ % servers.size());
         String n = Integer.toString(accepted.size());
         try {
-            Api.Answer answer = server.api().post("/v1/hooks/" + job, "{\"n\":\"" + n + "\"}", "X-Gitlab-Token", token);
+            Api.Answer answer = server.api()
+                    .post(
+                            "/v1/hooks/" + job,
+                            "{\"n\":\"" + n + "\"}",
+                            "X-Gitlab-Token",
+                            token,
+                            "Idempotency-Key",
+                            "delivery-" + n);
             if (answer.status() == 202) {
                 accepted.add(n);
                 if (finishing) {
