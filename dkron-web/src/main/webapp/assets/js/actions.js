@@ -41,15 +41,19 @@ export async function runJob(job, button, initial) {
     const { name } = job;
     const headers = { Prefer: 'respond-async', 'Dkron-Key-Retention': 'short', 'Idempotency-Key': crypto.randomUUID?.() ?? String(performance.now() + Math.random()) };
     let done = null;
+    let query = '';
+    const onForce = (/** @type {boolean} */ force) => {
+        query = force ? '?force' : '';
+    };
     const start = async (input) => {
-        done = await request(jobApi(name, 'run'), { method: 'POST', headers, body: input && JSON.stringify(input) });
+        done = await request(jobApi(name, 'run') + query, { method: 'POST', headers, body: input && JSON.stringify(input) });
     };
     const { confirmRun } = await import(`./run-confirmation.js`); // backticks: not preloaded
     if (job.params || initial) {
         const [{ runForm }, { readZone }] = await Promise.all([import(`./run-form.js`), import(`./job-zones.js`)]);
         const { zone } = await readZone(name).catch(() => ({ zone: 'UTC' })); // the form names it
-        await confirmRun([job], 0, runForm(job.params ?? {}, initial ?? {}, start, zone));
-    } else if (await confirmRun([job])) {
+        await confirmRun([job], 0, runForm(job.params ?? {}, initial ?? {}, start, zone), onForce);
+    } else if (await confirmRun([job], 0, undefined, onForce)) {
         await doing(button, 'run.failed', name, start);
     }
     if (done) {

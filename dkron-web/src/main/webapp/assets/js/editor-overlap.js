@@ -11,8 +11,8 @@ import { say } from './words.js';
  * @returns {{field: import('./editor-fields.js').Field, summary: () => string[]}}
  */
 export function overlap({ draft, schema }) {
-    // Skipping has two spellings. A job keeps its own; others get forbid, which servers of every version know.
-    const skip = draft.get(['overlap']) === 'skip' ? 'skip' : undefined;
+    // A job that has only forbid keeps that spelling, under which manual runs may overlap. All others get overlap: skip.
+    const skip = draft.get(['concurrency']) === 'forbid' && !draft.get(['overlap']) ? undefined : 'skip';
     const choose = () => draft.replace(control.value === ''
         ? { ...draft.job, concurrency: undefined, overlap: undefined, overlap_scope: undefined }
         : { ...draft.job, concurrency: 'forbid', overlap: control.value === 'skip' ? skip : control.value }, 'form');

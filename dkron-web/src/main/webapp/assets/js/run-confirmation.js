@@ -11,7 +11,7 @@ import { instant, wholeSpan } from './time.js';
 import { say, sayCount } from './words.js';
 
 /**
- * @typedef {{name: string, displayname?: string, concurrency?: string, disabled?: boolean, dependent_jobs?: string[]|null,
+ * @typedef {{name: string, displayname?: string, concurrency?: string, overlap?: string, disabled?: boolean, dependent_jobs?: string[]|null,
  *     parent_job?: string, needs?: unknown}} Job
  * @typedef {import('./runs-address.js').Run} Run
  * @typedef {import('./situation.js').Reason & {name?: string}} Hold
@@ -29,8 +29,9 @@ let asking = false;
  * @param {Job[]} jobs at least one
  * @param {number} [disabled] how many further jobs were selected that cannot start
  * @param {{node: Node, send: () => Promise<boolean>}} [form] shown first; the dialog stays open until it was sent
+ * @param {(force: boolean) => void} [onForce] offers to ignore the job's `overlap`, and receives each change of that choice
  */
-export async function confirmRun(jobs, disabled = 0, form) {
+export async function confirmRun(jobs, disabled = 0, form, onForce) {
     if (asking) {
         return false; // the second click of a double click
     }
@@ -39,7 +40,7 @@ export async function confirmRun(jobs, disabled = 0, form) {
         const [active, held] = await Promise.all([orUnknown((signal) => readActive(jobs, signal)), orUnknown((signal) => readHeld(jobs, signal))]);
         const pending = held?.some(({ state }) => PENDING.includes(state));
         const busy = new Set(active?.map((run) => run.job_name));
-        const forbidding = jobs.filter((job) => job.concurrency === 'forbid' && (active === null || busy.has(job.name)));
+        const forbidding = jobs.filter((job) => job.concurrency === 'forbid' && !job.overlap && (active === null || busy.has(job.name)));
         const followed = jobs.some((job) => job.dependent_jobs?.length);
         const single = jobs.length === 1;
         const started = single && pending ? active?.filter(({ state }) => state !== 'waiting') ?? null : active; // the others are listed as held
@@ -54,6 +55,7 @@ export async function confirmRun(jobs, disabled = 0, form) {
                 pending && started?.length === 0 ? null : activeRuns(started, single),
                 heldRuns(held, pending),
                 forbidding.length > 0 ? forbidWarning(forbidding, single) : null,
+                single && jobs[0].overlap ? overlapChoice(jobs[0].overlap, onForce) : null,
                 followed ? el('p', { class: 'muted' }, say('confirm.run.dependents')) : null),
             send: form?.send,
             go: say(busy.size > 0 || pending || forbidding.length > 0 ? 'confirm.run.anyway' : 'action.run'),
@@ -159,6 +161,17 @@ function forbidWarning(jobs, single) {
         el('p', { class: 'strong' }, single ? say('confirm.run.forbid') : sayCount('confirm.run.forbid.many', jobs.length)),
         single ? null : list(jobs, (job) => bdi(job.name, { class: 'mono' }), 'names'),
         el('p', {}, say('confirm.run.forbid.effect')));
+}
+
+/**
+ * Shown for an idle job too, since its `overlap` can also cover the runs of its followers.
+ * @param {string} overlap
+ * @param {(force: boolean) => void} [onForce]
+ */
+function overlapChoice(overlap, onForce) {
+    const box = el('input', { type: 'checkbox', on: { change: () => onForce?.(box.checked) } });
+    return el('div', { class: 'overlap-choice' }, el('p', {}, say(`confirm.run.overlap.${overlap}`)),
+        onForce ? el('label', { class: 'choice' }, box, el('span', {}, say('confirm.run.force'))) : null);
 }
 
 /**

@@ -103,12 +103,22 @@ public final class DkronClient {
     }
 
     /**
-     * Runs a job now, and does not wait for its end.
+     * Runs a job now, and does not wait for its end. The run obeys the job's {@code overlap}: if that is {@code skip} and an
+     * earlier run has not ended, the error's type is {@code run-skipped}.
      *
      * @return the {@linkplain Execution#group group} of its executions; empty if the run is queued and has none yet
      */
     public OptionalLong run(String job, Map<String, ?> params) {
-        ApiRequest request = ApiRequest.of("POST", JOB + "/run", job).withHeader("Prefer", "respond-async");
+        return start(ApiRequest.of("POST", JOB + "/run", job), params);
+    }
+
+    /** Like {@link #run(String, Map)}, but starts beside earlier runs of the job, whatever its {@code overlap} says. */
+    public OptionalLong forceRun(String job, Map<String, ?> params) {
+        return start(ApiRequest.of("POST", JOB + "/run", job).withQuery("force", "true"), params);
+    }
+
+    private OptionalLong start(ApiRequest run, Map<String, ?> params) {
+        ApiRequest request = run.withHeader("Prefer", "respond-async");
         return send(params.isEmpty() ? request : request.withBody(JsonMap.of(Map.of("params", params))))
                 .header("Dkron-Execution-Group")
                 .stream()

@@ -145,10 +145,10 @@ class DkronAutoConfigurationTest {
         assertThat(start(Legacy.class, Ticker.class).declarations())
                 .map(job -> job.toString().replace('"', '\''))
                 .containsExactly(
-                        "legacy-close-day {'concurrency':'forbid','schedule':'0 0 18 * * MON,TUE,WED,THU,FRI',"
+                        "legacy-close-day {'overlap':'skip','schedule':'0 0 18 * * MON,TUE,WED,THU,FRI',"
                                 + "'timezone':'Etc/GMT-2'}",
-                        "legacy-sync {'concurrency':'forbid','schedule':'@every 300s'}",
-                        "legacy-sync-2 {'concurrency':'forbid','schedule':'@after 30s'}");
+                        "legacy-sync {'overlap':'skip','schedule':'@every 300s'}",
+                        "legacy-sync-2 {'overlap':'skip','schedule':'@after 30s'}");
         assertThat(localTasks()).isEqualTo(1);
         assertThatTheInterceptorAppliesTo("legacy-close-day");
         assertThat(run("legacy-sync").failure()).containsInstanceOf(IOException.class);

@@ -101,12 +101,9 @@ public final class JobDeclaration {
     }
 
     public JobDeclaration withOverlap(Overlap overlap) {
-        JobDeclaration cleared = with("overlap", null);
-        return switch (overlap) {
-            case ALLOW -> cleared.with("concurrency", "allow");
-            case SKIP -> cleared.with("concurrency", "forbid");
-            default -> with("concurrency", null).with("overlap", overlap.name().toLowerCase(Locale.ROOT));
-        };
+        return overlap == Overlap.ALLOW
+                ? with("overlap", null).with("concurrency", "allow")
+                : with("concurrency", null).with("overlap", overlap.name().toLowerCase(Locale.ROOT));
     }
 
     public JobDeclaration withRetries(int retries) {

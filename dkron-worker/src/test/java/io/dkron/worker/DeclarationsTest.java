@@ -59,7 +59,7 @@ class DeclarationsTest {
         assertThat(jobs.declarations())
                 .map(job -> job.toJson("b"))
                 .containsExactly(JsonMap.parse("{\"name\":\"fetch-rates\"}"), JsonMap.parse("""
-                        {"name":"invoices","schedule":"0 0 6 * * *","timezone":"Europe/Berlin","concurrency":"forbid",
+                        {"name":"invoices","schedule":"0 0 6 * * *","timezone":"Europe/Berlin","overlap":"skip",
                          "retries":2,"timeout":"1h30m","exclude":["holidays"]}"""), JsonMap.parse("""
                         {"name":"mail","overlap":"queue_one","needs":[{"job":"b-invoices"},{"job":"b-fetch-rates"}]}"""));
     }

@@ -46,7 +46,10 @@ final class JobRunCommand extends ApiCommand {
             description = "maximum wait, such as 5m; the run itself continues")
     private Optional<String> timeout = Optional.empty();
 
-    @Option(names = "--queue", description = "wait for the earlier runs of the job, if they may not overlap")
+    @Option(names = "--force", description = "start beside earlier runs of the job, whatever its overlap says")
+    private boolean force;
+
+    @Option(names = "--queue", description = "wait for earlier runs even with overlap: skip or concurrency: forbid")
     private boolean inTurn;
 
     @Option(
@@ -68,6 +71,9 @@ final class JobRunCommand extends ApiCommand {
         if (chain && (options.alone() || !wait)) {
             throw wrong("--chain: cannot be combined with --alone or --no-wait");
         }
+        if (force && inTurn) {
+            throw wrong("--force: cannot be combined with --queue");
+        }
         Feature needed = chain || options.alone() ? Feature.PIPELINES : Feature.PARAMETERS;
         if ((chain || !body.isEmpty()) && !api.supports(needed)) {
             failed("the server does not support " + needed.description() + "; upgrade it");
@@ -77,7 +83,7 @@ final class JobRunCommand extends ApiCommand {
             failed("the server does not support " + Feature.QUEUES.description() + "; upgrade it");
             return FAILED;
         }
-        String path = Call.job(name, inTurn ? "/run?queue" : "/run");
+        String path = Call.job(name, "/run" + (force ? "?force" : "") + (inTurn ? "?queue" : ""));
         Call call = body.isEmpty() ? Call.post(path) : Call.post(path, Json.write(body));
         Answer answer = api.ask(call.with("Prefer", "respond-async"));
         answer.warnings().forEach(warning -> err().println("warning: " + Safe.text(warning)));

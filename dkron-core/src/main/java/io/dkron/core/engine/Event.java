@@ -416,15 +416,27 @@ public sealed interface Event {
 
     /**
      * Run a job now. Answered when the group is stored by {@link Outcome.RunStarted}, else by {@link
-     * Outcome.JobNotFound}, {@link Outcome.JobDisabled}, {@link Outcome.NoTarget}.
+     * Outcome.JobNotFound}, {@link Outcome.JobDisabled}, {@link Outcome.NoTarget}, {@link Outcome.RunOverlaps}.
      * A run that has to wait is answered by {@link Outcome.RunQueued} or {@link Outcome.QueueFull}.
      *
      * @param evenDisabled dialect v1 runs a disabled job
      * @param input as the caller gave it; {@link Outcome.Invalid} if its values do not fit the job's parameters
-     * @param inTurn it waits for the job's other runs, if they may not overlap
+     * @param inTurn it waits for the job's other runs even if {@code overlap} would refuse it, or the job has only {@code forbid}
+     * @param force it ignores the job's other runs. A leader of 1.0.0 does that anyway, so this needs no feature
      */
-    record Run(Instant now, Request request, JobName job, boolean evenDisabled, RunInput input, boolean inTurn)
+    record Run(
+            Instant now,
+            Request request,
+            JobName job,
+            boolean evenDisabled,
+            RunInput input,
+            boolean inTurn,
+            boolean force)
             implements Command {
+        public Run(Instant now, Request request, JobName job, boolean evenDisabled, RunInput input, boolean inTurn) {
+            this(now, request, job, evenDisabled, input, inTurn, false);
+        }
+
         public Run(Instant now, Request request, JobName job, boolean evenDisabled, RunInput input) {
             this(now, request, job, evenDisabled, input, false);
         }

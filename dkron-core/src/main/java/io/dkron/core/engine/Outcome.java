@@ -407,6 +407,17 @@ public sealed interface Outcome {
         }
     }
 
+    /** A manual run met an earlier run of a job with {@code overlap: skip}; nothing was recorded. */
+    record RunOverlaps(JobName job) implements Outcome, DescribedRefusal {
+        @Override
+        public Description describe() {
+            return new Description(
+                    "run-skipped",
+                    "Job " + job + " has overlap: skip, and an earlier run has not ended. Wait for it, cancel it,"
+                            + " or force a second run with dkron job run --force (in the API: ?force).");
+        }
+    }
+
     /** The execution has ended, or the job has no unfinished executions. */
     record NotRunning(JobName job) implements Outcome {}
 

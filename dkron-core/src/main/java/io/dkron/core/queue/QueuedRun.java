@@ -49,7 +49,7 @@ public record QueuedRun(
 
     /** The runs of one job and lane start in the order in which they came. */
     public enum Lane {
-        /** Ignores the other runs of its job, as a manual run does. */
+        /** Ignores the other runs of its job, as a manual run does if it is forced or its job has no {@code overlap}. */
         IGNORES_OVERLAP,
         /** Waits for the other runs of its job, if they may not overlap. */
         IN_TURN,
@@ -59,7 +59,7 @@ public record QueuedRun(
         BACKFILL;
 
         /**
-         * @param inTurn a manual run has asked to wait for the other runs of its job
+         * @param inTurn a manual run must not overlap the other runs of its job
          * @param scoped whether other chain runs of its root wait for the end of this run's
          * @param hasRerunLane false while a server lacks the feature {@code run-lifecycle}
          */
@@ -73,6 +73,11 @@ public record QueuedRun(
                 case BACKFILL -> run.trigger() == Trigger.DEPENDENT && scoped ? RERUN : BACKFILL;
                 case TASK -> BACKFILL;
             };
+        }
+
+        /** Whether the reason does not apply in this lane, whatever {@link WaitPolicy} says. */
+        public boolean ignores(WaitReason reason) {
+            return this == IGNORES_OVERLAP && reason == WaitReason.OVERLAP;
         }
 
         String text() {
@@ -123,12 +128,18 @@ public record QueuedRun(
 
     /** Whether it cannot start while this reason holds. */
     public boolean isHeldBy(WaitReason reason) {
-        return WaitPolicy.inQueue(kind(), reason) != WaitPolicy.Action.PROCEED;
+        return !lane.ignores(reason) && WaitPolicy.inQueue(kind(), reason) != WaitPolicy.Action.PROCEED;
     }
 
-    /** A backfill only pauses, but its followers in a disabled job are left out. */
+    /** A backfill only pauses, but its followers in a disabled job are left out. A delivery stays, since few senders repeat one. */
     public boolean outlastsDisabling() {
-        return evenDisabled || run.trigger() == Trigger.BACKFILL;
+        return evenDisabled || run.trigger() == Trigger.BACKFILL || run.trigger() == Trigger.HOOK;
+    }
+
+    /** Whether it cannot start until its job is enabled. */
+    public boolean awaitsEnabling(JobDefinition job) {
+        return job.disabledOrRetired()
+                && (kind() == RunKind.BACKFILL || (run.trigger() == Trigger.HOOK && !evenDisabled));
     }
 
     /** The job's priority, plus what the run has gained by waiting. */

@@ -9,7 +9,7 @@ public enum RunKind {
     FOLLOWER,
     WEBHOOK,
     MANUAL,
-    /** A manual run with {@code ?queue}. */
+    /** A manual run that waits rather than be refused: it has {@code ?queue}, or it has {@code at} and its job has {@code overlap}. */
     MANUAL_IN_TURN,
     /** A run at a job's creation. The response has no place for its refusal. */
     IMPLIED,
@@ -29,7 +29,7 @@ public enum RunKind {
             return run.trigger() == Trigger.TASK ? TASK : BACKFILL;
         }
         if (run.trigger() == Trigger.MANUAL && run.input().chain().isEmpty()) {
-            return lane == QueuedRun.Lane.IGNORES_OVERLAP ? MANUAL : MANUAL_IN_TURN;
+            return lane == QueuedRun.Lane.RERUN ? MANUAL_IN_TURN : MANUAL;
         }
         if (lane == QueuedRun.Lane.RERUN) {
             return run.isRequested() ? RESUME : RERUN;

@@ -55,9 +55,9 @@ public final class WaitPolicy {
 
     private static Action onOverlap(RunKind kind) {
         return switch (kind) {
-            case SCHEDULED, FOLLOWER, WEBHOOK -> Action.BY_OVERLAP;
+            case SCHEDULED, FOLLOWER, WEBHOOK, MANUAL, IMPLIED -> Action.BY_OVERLAP;
             case MANUAL_IN_TURN, RESUME, RERUN, BACKFILL -> Action.QUEUE;
-            case MANUAL, IMPLIED, TASK, EXECUTION -> Action.PROCEED;
+            case TASK, EXECUTION -> Action.PROCEED;
         };
     }
 

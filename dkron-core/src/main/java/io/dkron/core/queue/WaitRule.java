@@ -36,7 +36,7 @@ public final class WaitRule {
     public static Set<WaitReason> ofQueued(WaitView view, Job job, QueuedRun run, Turn turn) {
         boolean awaitsNewNode = run.awaitsNode() && WaitPolicy.retriesWithoutNode(run.kind(), job.definition());
         Set<WaitReason> reasons = ofRun(view, job, run.run(), turn, awaitsNewNode);
-        if (run.kind() == RunKind.BACKFILL && job.definition().disabledOrRetired()) {
+        if (run.awaitsEnabling(job.definition())) {
             reasons.add(WaitReason.INACTIVE);
         }
         reasons.removeIf(reason -> !run.isHeldBy(reason));

@@ -31,6 +31,7 @@ final class ChainOverlapChecker implements Checker {
     private final JoinChecker chains;
     private final UnaryOperator<JobDefinition> intended;
     private final Set<String> plainRuns = new HashSet<>(); // the causes of manual runs without ?queue
+    private final Set<String> forcedRuns = new HashSet<>();
     private final Map<String, Execution> roots = new HashMap<>(); // by chain run
     private final Set<Turn> begun = new HashSet<>();
     private final Map<String, Set<Turn>> mayGoOn = new HashMap<>(); // by the uid of the root
@@ -75,7 +76,8 @@ final class ChainOverlapChecker implements Checker {
     @Override
     public void handling(Event event) {
         if (event instanceof Event.Run run && !run.inTurn()) {
-            plainRuns.add(PendingRun.causeOfRequest(run.request().id()));
+            (run.force() ? forcedRuns : plainRuns)
+                    .add(PendingRun.causeOfRequest(run.request().id()));
         }
     }
 
@@ -102,16 +104,21 @@ final class ChainOverlapChecker implements Checker {
         List<Execution> exempt = openers.stream()
                 .filter(first -> commit.starts().stream()
                         .anyMatch(each ->
-                                each.input().chain().equals(first.input().chain()) && ignoresOverlap(each)))
+                                each.input().chain().equals(first.input().chain()) && ignoresOverlap(each, commit)))
                 .toList();
         openers.stream().filter(first -> !exempt.contains(first)).forEach(first -> checkTurn(first, commit));
         exempt.forEach(first -> turnsOfRoot(first).add(turnOf(first.input())));
     }
 
-    private boolean ignoresOverlap(Execution first) {
-        return first.trigger() == Trigger.CREATE
-                || plainRuns.contains(first.key().cause())
-                || history.queue.isForced(first);
+    private boolean ignoresOverlap(Execution first, ObservedCommit commit) {
+        boolean plain = first.trigger() == Trigger.CREATE
+                || plainRuns.contains(first.key().cause());
+        // A run that was queued may date from before its job got the field.
+        boolean obeys = first.input().ticket().queuedAt().isEmpty()
+                && commit.steady(first.job(), first.key().jobUid())
+                        .filter(job -> job.isSet(JobFields.OVERLAP))
+                        .isPresent();
+        return (plain && !obeys) || forcedRuns.contains(first.key().cause()) || history.queue.isForced(first);
     }
 
     private Set<Turn> turnsOfRoot(Execution member) {
@@ -154,7 +161,7 @@ final class ChainOverlapChecker implements Checker {
     private void checkRerun(Execution first, ObservedCommit commit) {
         boolean resumed = chains.wasResumed(first.input().chain());
         if ((resumed || first.input().rerun())
-                && !ignoresOverlap(first)
+                && !ignoresOverlap(first, commit)
                 && !ObservedCommit.ranNowhere(first)
                 && commit.steady(first.job(), first.key().jobUid())
                         .filter(job -> job.concurrency() == Concurrency.FORBID)

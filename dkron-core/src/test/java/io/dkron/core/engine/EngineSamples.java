@@ -121,6 +121,7 @@ public final class EngineSamples {
                 new Event.Toggle(NOW, REQUEST, JOB, Condition.NONE, Optional.empty()),
                 new Event.Toggle(NOW, REQUEST, JOB, Condition.NONE, Optional.of(false)),
                 new Event.Run(NOW, REQUEST, JOB, true),
+                new Event.Run(NOW, REQUEST, JOB, false, RunInput.NONE, false, true),
                 new Event.Run(NOW, REQUEST, JOB, false, RunInput.NONE, true),
                 new Event.CancelQueued(NOW, REQUEST, JOB, "0123456789abcdef"),
                 new Event.StartQueued(NOW, REQUEST, JOB, "0123456789abcdef"),

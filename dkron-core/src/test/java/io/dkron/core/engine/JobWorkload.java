@@ -58,7 +58,8 @@ final class JobWorkload implements Workload {
     private void run(JobName job) {
         Request request = Request.system(cluster.uid(), simulation.oneIn(2));
         boolean inTurn = cluster.scenario.has(Scenario.Option.OVERLAP) && simulation.oneIn(2);
-        cluster.sendRepeatedly(now -> new Event.Run(now, request, job, false, RunInput.NONE, inTurn));
+        boolean force = !inTurn && request.id().hashCode() % 2 == 0;
+        cluster.sendRepeatedly(now -> new Event.Run(now, request, job, false, RunInput.NONE, inTurn, force));
     }
 
     private void cancel(Job job) {

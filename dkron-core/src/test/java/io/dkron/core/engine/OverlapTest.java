@@ -95,7 +95,47 @@ class OverlapTest {
     }
 
     @Test
-    void aManualRunIgnoresOverlapUnlessItAsksToWait() {
+    void aManualRunWaitsForItsTurnUnlessItIsForced() {
+        bench.save(Bench.manual("a").set(JobFields.OVERLAP, Overlap.QUEUE));
+        bench.run("a");
+
+        assertThat(bench.run("a")).isInstanceOf(Outcome.RunQueued.class);
+        bench.restart(Reason.NO_LEADER);
+        assertThat(queue.running()).hasSize(1);
+        assertThat(queue.force("a")).isInstanceOf(Outcome.RunStarted.class);
+
+        queue.finish("a");
+        queue.finish("a");
+        assertThat(queue.stored()).isEmpty();
+        assertThat(queue.running()).hasSize(1);
+    }
+
+    @Test
+    void withSkipAManualRunIsRefusedAndNothingIsRecorded() {
+        bench.save(Bench.manual("a").set(JobFields.OVERLAP, Overlap.SKIP));
+        bench.run("a");
+
+        assertThat(bench.run("a")).isEqualTo(new Outcome.RunOverlaps(new JobName("a")));
+        assertThat(queue.missed("a")).isEmpty();
+        assertThat(queue.runInTurn("a")).isInstanceOf(Outcome.RunQueued.class);
+        assertThat(queue.force("a")).isInstanceOf(Outcome.RunStarted.class);
+    }
+
+    @Test
+    void theRunOfASaveObeysOverlap() {
+        bench.save(Bench.manual("a").set(JobFields.OVERLAP, Overlap.QUEUE));
+        bench.run("a");
+
+        queue.ask(request -> new Event.Save(
+                bench.now, request, bench.job("a").definition(), List.of(), Condition.NONE, true, false));
+
+        assertThat(queue.running()).hasSize(1);
+        queue.finish("a");
+        assertThat(queue.running()).hasSize(1);
+    }
+
+    @Test
+    void aManualRunIgnoresForbidUnlessItAsksToWait() {
         bench.save(Bench.manual("a").concurrency(Concurrency.FORBID));
 
         assertThat(queue.runInTurn("a")).isInstanceOf(Outcome.RunStarted.class);

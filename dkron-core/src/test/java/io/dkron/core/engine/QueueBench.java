@@ -45,6 +45,10 @@ record QueueBench(Bench bench) {
         return ask(request -> new Event.Run(bench.now, request, new JobName(job), false, RunInput.NONE, true));
     }
 
+    Outcome force(String job) {
+        return ask(request -> new Event.Run(bench.now, request, new JobName(job), false, RunInput.NONE, false, true));
+    }
+
     /** Asks for a run that has to wait, and returns its id. */
     String enqueue(String job) {
         return ((Outcome.RunQueued) bench.run(job)).id();

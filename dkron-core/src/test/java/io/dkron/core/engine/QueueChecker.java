@@ -292,6 +292,15 @@ final class QueueChecker implements Checker {
     @Override
     public void finish() {
         orphans.values().forEach(run -> history.violation("P44 never released: " + run.execution()));
-        waiting().forEach(run -> history.violation("P28 the queue does not drain: " + run));
+        waiting().stream()
+                .filter(run -> !isDeliveryToDisabledJob(run))
+                .forEach(run -> history.violation("P28 the queue does not drain: " + run));
+    }
+
+    private boolean isDeliveryToDisabledJob(QueuedRun run) {
+        Job job = history.jobs().get(run.run().job().value());
+        return run.run().trigger() == Trigger.HOOK
+                && job != null
+                && job.definition().disabledOrRetired();
     }
 }

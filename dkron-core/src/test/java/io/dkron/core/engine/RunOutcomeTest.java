@@ -91,6 +91,22 @@ class RunOutcomeTest {
     }
 
     @Test
+    void aQueuedDeliveryWaitsWhileItsJobIsDisabled() {
+        queuedDelivery("'overlap':'queue'");
+        bench.toggle("deploy");
+        queue.finish("deploy");
+        runs.restart();
+        bench.passInSeconds(120);
+        assertThat(queue.running()).isEmpty();
+        assertThat(runs.deliveries("deploy")).containsExactly("b queued", "a started");
+
+        bench.toggle("deploy");
+
+        assertThat(queue.running()).containsExactly("deploy");
+        assertThat(runs.deliveries("deploy")).containsExactly("b started", "a started");
+    }
+
+    @Test
     void p33ADeliveryThatTimedOutIsShownAndRunsOnceWhenItComesAgain() {
         queuedDelivery("'overlap':'queue','queue_timeout':'5s'");
         bench.passInSeconds(5);

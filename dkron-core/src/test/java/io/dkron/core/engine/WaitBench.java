@@ -51,7 +51,7 @@ final class WaitBench {
                         ? "'executor':'worker','executor_config':{'app':'shop','method':'m'},'tags':{}"
                         : RunBench.FAR);
         if (reason == WaitReason.OVERLAP && kind != RunKind.TASK) { // a job with tasks cannot forbid overlap
-            fields.add(overlap.equals("skip") ? "'concurrency':'forbid'" : "'overlap':'queue'");
+            fields.add("'overlap':'" + overlap + "'");
         }
         if (onWorker) {
             register();
@@ -227,7 +227,7 @@ final class WaitBench {
     }
 
     private void startOther() {
-        if (bench.run(JOB) instanceof Outcome.RunQueued queued) {
+        if (runs.queue.force(JOB) instanceof Outcome.RunQueued queued) {
             ask(request -> new Event.StartQueued(bench.now, request, NAME, queued.id()));
         }
     }

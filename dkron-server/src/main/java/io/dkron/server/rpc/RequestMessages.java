@@ -103,7 +103,8 @@ final class RequestMessages {
             ForwardRun.Builder run = message.getRunBuilder()
                     .setJob(e.job().value())
                     .setEvenDisabled(e.evenDisabled())
-                    .setInTurn(e.inTurn());
+                    .setInTurn(e.inTurn())
+                    .setForce(e.force());
             if (!e.input().isNone()) {
                 run.setInput(ByteString.copyFrom(RunInputJson.write(e.input())));
             }
@@ -209,7 +210,13 @@ final class RequestMessages {
                         ? RunInput.NONE
                         : RunInputJson.read(run.getInput().toByteArray());
                 return now -> new Event.Run(
-                        now, request, new JobName(run.getJob()), run.getEvenDisabled(), input, run.getInTurn());
+                        now,
+                        request,
+                        new JobName(run.getJob()),
+                        run.getEvenDisabled(),
+                        input,
+                        run.getInTurn(),
+                        run.getForce());
             case DELETE_EXECUTIONS:
                 JobName job = new JobName(message.getDeleteExecutions().getJob());
                 return now -> new Event.DeleteExecutions(now, request, job);

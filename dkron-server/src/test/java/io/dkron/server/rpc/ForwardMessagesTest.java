@@ -182,6 +182,7 @@ class ForwardMessagesTest {
                 new Outcome.JobDisabled(JOB),
                 new Outcome.NoTarget(JOB),
                 new Outcome.NodesCordoned(JOB),
+                new Outcome.RunOverlaps(JOB),
                 new Outcome.NotResumable("It is running."),
                 new Outcome.NotRepeatable(JOB, "1-a", "it was cancelled"),
                 new Outcome.TasksRefused(Outcome.TasksRefused.Why.LIMIT, "It has too many."),

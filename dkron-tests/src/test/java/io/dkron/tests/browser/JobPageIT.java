@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -413,6 +414,21 @@ class JobPageIT {
         assertThat(visitor.at("h1")).hasText("Jobs");
         assertThat(api.get("/v1/jobs/chain-d").status()).isEqualTo(404);
         visitor.heardNoComplaint();
+    }
+
+    @Test
+    void aRunThatOverlapRefusesCanBeForced() {
+        jobs.save(Api.shell("one-skip", "@manually", "sleep 60").put("overlap", "skip"));
+        Running.begin(api, "one-skip");
+        Assertions.assertThat(api.post("/v1/jobs/one-skip/run").status()).isEqualTo(409);
+        visitor.open("/ui/jobs/one-skip");
+        visitor.at("text=Run now").click();
+        assertThat(visitor.at("dialog .overlap-choice")).containsText("this one is refused");
+        visitor.at("dialog .overlap-choice input").check();
+        visitor.confirmsRun("one-skip");
+        assertThat(visitor.at(".history tbody .chip")).hasText(new String[] {"running", "running"});
+        api.post("/v1/jobs/one-skip/cancel");
+        assertThat(visitor.at(".history tbody .chip")).hasText(new String[] {"cancelled", "cancelled"});
     }
 
     @Test

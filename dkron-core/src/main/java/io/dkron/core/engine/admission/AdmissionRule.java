@@ -39,7 +39,7 @@ record AdmissionRule(
         BooleanSupplier queueIsOpen) {
     private static final AdmissionDecision START = new AdmissionDecision.Start();
 
-    AdmissionDecision decide(JobEntry entry, PendingRun run, Lane lane, Instant now) {
+    AdmissionDecision decide(JobEntry entry, PendingRun run, Lane lane, RunKind kind, Instant now) {
         Optional<DropReason> excluded = exclusion(entry, run, now);
         if (excluded.isPresent()) {
             return new AdmissionDecision.Drop(excluded.get());
@@ -47,9 +47,11 @@ record AdmissionRule(
         if (lane == Lane.IN_TURN && OverlapRule.isOvertaken(entry, run, queue.superseded(entry, lane), now)) {
             return new AdmissionDecision.Drop(DropReason.SUPERSEDED);
         }
-        RunKind kind = RunKind.of(run, lane);
         Map<WaitReason, Action> waits = new EnumMap<>(WaitReason.class);
         for (WaitReason reason : WaitRule.ofNew(view, entry.job(), run, kind, turn(entry, run, lane, now))) {
+            if (lane.ignores(reason)) {
+                continue;
+            }
             Action action = feature.isOn() && queueIsOpen.getAsBoolean()
                     ? WaitPolicy.onArrival(kind, reason)
                     : WaitPolicy.duringUpgrade(kind, reason);

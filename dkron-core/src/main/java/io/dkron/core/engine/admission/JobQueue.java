@@ -85,8 +85,9 @@ final class JobQueue {
             return Optional.empty(); // spares the search
         }
         boolean suspended = view.jobs().isSuspended(job);
-        Predicate<QueuedRun> free =
-                run -> !(suspended && run.isHeldBy(WaitReason.SUSPENSION)) && !WaitRule.overlaps(view, job, run.run());
+        Predicate<QueuedRun> free = run -> !(suspended && run.isHeldBy(WaitReason.SUSPENSION))
+                && !run.awaitsEnabling(job.definition())
+                && !WaitRule.overlaps(view, job, run.run());
         return older(first(Lane.IN_TURN, free), first(Lane.RERUN, free)).or(() -> first(Lane.BACKFILL, free));
     }
 

@@ -135,11 +135,11 @@ final class QueueReviewer {
             awaitNewNode(waiting);
         }
         if (waiting.firstAwaitingNode().isPresent()) {
-            // Its failure would start clean-ups beside the chain run that it waits for.
-            boolean blocked = WaitRule.awaitsChainRun(
-                    index.view,
-                    entry.job(),
-                    waiting.firstAwaitingNode().orElseThrow().run());
+            QueuedRun first = waiting.firstAwaitingNode().orElseThrow();
+            // Its failure would start clean-ups beside the chain run that it waits for, or end a delivery that a
+            // disabled job keeps.
+            boolean blocked = WaitRule.awaitsChainRun(index.view, entry.job(), first.run())
+                    || first.awaitsEnabling(entry.definition());
             waiting.setAbsent(!blocked && usesUpGrace(entry), now);
             index.index(entry);
         }

@@ -18,6 +18,7 @@ import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.queue.DropReason;
 import io.dkron.core.queue.ForcedStartRule;
@@ -91,7 +92,15 @@ public final class RunAdmission {
     /** Judges the run, and changes nothing. */
     public AdmissionDecision decide(JobEntry entry, PendingRun run, Instant now) {
         index.refresh();
-        return WorkOwner.of(run).call(() -> rule.decide(entry, run, laneOf(run, false), now));
+        return WorkOwner.of(run).call(() -> {
+            Lane lane = laneOf(entry, run);
+            return rule.decide(entry, run, lane, RunKind.of(run, lane), now);
+        });
+    }
+
+    /** A manual run obeys {@code overlap}. It ignores a mere {@code concurrency: forbid}, as in the original Dkron. */
+    private Lane laneOf(JobEntry entry, PendingRun run) {
+        return laneOf(run, run.isRequested() && entry.definition().isSet(JobFields.OVERLAP));
     }
 
     private Lane laneOf(PendingRun run, boolean inTurn) {
@@ -103,15 +112,23 @@ public final class RunAdmission {
      * stored as pending.
      */
     public AdmissionResult submit(JobEntry entry, PendingRun run, Instant now) {
-        return WorkOwner.of(run).call(() -> submit(entry, run, laneOf(run, false), now));
+        return WorkOwner.of(run).call(() -> {
+            Lane lane = laneOf(entry, run);
+            return submit(entry, run, lane, RunKind.of(run, lane), now);
+        });
     }
 
-    /** As {@link #submit}, for a manual run that waits for its job's other runs if they may not overlap. */
+    /** As {@link #submit}, for a manual run that has asked to wait rather than be refused. */
     public AdmissionResult submitInTurn(JobEntry entry, PendingRun run, Instant now) {
-        return WorkOwner.of(run).call(() -> submit(entry, run, laneOf(run, true), now));
+        return WorkOwner.of(run).call(() -> submit(entry, run, laneOf(run, true), RunKind.MANUAL_IN_TURN, now));
     }
 
-    private AdmissionResult submit(JobEntry entry, PendingRun asked, Lane lane, Instant now) {
+    /** As {@link #submit}, for a forced manual run. Pools and the slots of nodes still hold it back. */
+    public AdmissionResult submitIgnoringOverlap(JobEntry entry, PendingRun run, Instant now) {
+        return WorkOwner.of(run).call(() -> submit(entry, run, Lane.IGNORES_OVERLAP, RunKind.MANUAL, now));
+    }
+
+    private AdmissionResult submit(JobEntry entry, PendingRun asked, Lane lane, RunKind kind, Instant now) {
         PendingRun run = jobs.quarantine().contains(entry.name())
                 ? asked
                 : withPrevious(entry, named(entry, asked.withDefaults(entry.definition())));
@@ -119,7 +136,7 @@ public final class RunAdmission {
         if (queue.of(entry.name()).isPresent() && queue.find(run.id()).isPresent()) {
             return new AdmissionResult.Queued(run.id());
         }
-        AdmissionDecision verdict = rule.decide(entry, run, lane, now);
+        AdmissionDecision verdict = rule.decide(entry, run, lane, kind, now);
         if (verdict instanceof AdmissionDecision.Wait wait) {
             pending.add(run);
             jobs.schedule(entry.name(), Optional.of(wait.until()));
@@ -139,7 +156,7 @@ public final class RunAdmission {
             return new AdmissionResult.Queued(run.id());
         }
         if (verdict instanceof AdmissionDecision.Drop drop) {
-            if (!RunKind.of(run, lane).isRefusable()) {
+            if (!kind.isRefusable()) {
                 drop(entry, run, drop.reason(), now);
             }
             return new AdmissionResult.Skipped(drop.reason());
@@ -177,7 +194,7 @@ public final class RunAdmission {
         if (!dispatcher.isOpen()) {
             return "The feature queues is not in use yet, and hold-features or an older server keeps it off.";
         }
-        return queue.whyFull(entry, queue.draft(entry, run, laneOf(run, false), now), reader);
+        return queue.whyFull(entry, queue.draft(entry, run, laneOf(entry, run), now), reader);
     }
 
     /** Whether a backfill of the job may submit its next instant. Without a node, every instant would fail at once. */

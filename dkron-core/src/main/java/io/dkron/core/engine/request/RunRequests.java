@@ -87,12 +87,13 @@ public final class RunRequests {
                 .withInput(event.input()
                         .withParams(params.orThrow())
                         .withRerun(event.input().at().isPresent()));
-        AdmissionResult result = event.inTurn()
-                ? admission.submitInTurn(entry.get(), run, event.now())
-                : admission.submit(entry.get(), run, event.now());
+        AdmissionResult result = submit(event, entry.get(), run);
         if (result instanceof AdmissionResult.Skipped skipped) {
             if (skipped.reason() == DropReason.CORDONED) {
                 return new Outcome.NodesCordoned(event.job());
+            }
+            if (skipped.reason() == DropReason.OVERLAP) {
+                return new Outcome.RunOverlaps(event.job());
             }
             return skipped.reason() == DropReason.QUEUE_FULL
                     ? new Outcome.QueueFull(
@@ -109,6 +110,15 @@ public final class RunRequests {
         changes.started(event, event.job(), group.getAsLong());
         replies.done(event, Optional.of(entry.get().job()), group);
         return new Outcome.RunStarted(entry.get().job(), group.getAsLong());
+    }
+
+    private AdmissionResult submit(Event.Run event, JobEntry entry, PendingRun run) {
+        if (event.force()) {
+            return admission.submitIgnoringOverlap(entry, run, event.now());
+        }
+        return event.inTurn()
+                ? admission.submitInTurn(entry, run, event.now())
+                : admission.submit(entry, run, event.now());
     }
 
     /** The run that this command asks for. */

@@ -63,9 +63,13 @@ public class ManualRuns {
         Request request = Headers.request(call);
         boolean evenDisabled = call.v1();
         boolean inTurn = call.query().flag("queue");
+        boolean force = call.query().flag("force");
         return Failures.answered(
                 call,
-                runs.run(request, now -> new Event.Run(now, request, name, evenDisabled, input, inTurn), wait.atMost())
+                runs.run(
+                                request,
+                                now -> new Event.Run(now, request, name, evenDisabled, input, inTurn, force),
+                                wait.atMost())
                         .thenApply(progress -> withQueueId(progress, ran(call, name, progress, wait, spelling)))
                         .thenApply(response -> withWarnings(response, sent.warnings())));
     }

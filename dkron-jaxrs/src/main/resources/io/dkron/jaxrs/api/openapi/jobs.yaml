@@ -268,9 +268,13 @@ paths:
         - $ref: '#/components/parameters/JobInPath'
         - $ref: '#/components/parameters/IdempotencyKey'
         - {name: Prefer, in: header, schema: {type: string}, description: 'respond-async, or wait=SECONDS'}
+        - name: force
+          in: query
+          description: start beside earlier runs of the job, whatever its overlap says
+          schema: {type: boolean}
         - name: queue
           in: query
-          description: wait for the earlier runs of the job, if they may not overlap
+          description: wait for earlier runs even if the job's overlap is skip, or it only forbids concurrency
           schema: {type: boolean}
         - $ref: '#/components/parameters/DkronKeyRetention'
       responses:
@@ -351,9 +355,13 @@ paths:
         - $ref: '#/components/parameters/JobInPath'
         - $ref: '#/components/parameters/IdempotencyKey'
         - {name: Prefer, in: header, schema: {type: string}, description: 'respond-async, or wait=SECONDS'}
+        - name: force
+          in: query
+          description: start beside earlier runs of the job, whatever its overlap says
+          schema: {type: boolean}
         - name: queue
           in: query
-          description: wait for the earlier runs of the job, if they may not overlap
+          description: wait for earlier runs even if the job's overlap is skip, or it only forbids concurrency
           schema: {type: boolean}
         - $ref: '#/components/parameters/DkronKeyRetention'
       requestBody:
