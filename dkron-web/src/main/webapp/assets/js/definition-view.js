@@ -142,7 +142,7 @@ function valueNodes({ format = '', choices, keys, items }, value, zone) {
  * @param {string} text
  */
 function setting(key, text) {
-    return key === 'command' || text.includes('\n') || text.length > 80 ? code(text) : bdi(text, { class: 'mono' });
+    return key === 'command' || key === 'script' || text.includes('\n') || text.length > 80 ? code(text) : bdi(text, { class: 'mono' });
 }
 
 /** @param {[string, import('./run-form.js').Parameter]} entry */

@@ -13,9 +13,9 @@ const CHOICES = { method: ['', 'GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'HEAD', 
 
 /** Controls other than a line of text, by owner and key. */
 const SUITED = {
-    shell: { command: 'area', shell: 'switch', env: 'environment', env_secrets: 'secrets' },
-    docker: { command: 'area', shell: 'switch', env: 'environment', env_secrets: 'secrets', registry_secret: 'secret', pull: 'pull' },
-    kubernetes: { command: 'area', shell: 'switch', env: 'environment', env_secrets: 'secrets' },
+    shell: { script: 'area', command: 'command', shell: 'switch', env: 'environment', env_secrets: 'secrets' },
+    docker: { script: 'area', command: 'command', shell: 'switch', env: 'environment', env_secrets: 'secrets', registry_secret: 'secret', pull: 'pull' },
+    kubernetes: { script: 'area', command: 'command', shell: 'switch', env: 'environment', env_secrets: 'secrets' },
     http: { method: 'method', headers: 'headers', body: 'area', tlsNoVerifyPeer: 'truth' },
     grpc: { body: 'area', headers: 'headers', tlsNoVerifyPeer: 'truth' },
     kafka: { message: 'area', tlsEnable: 'truth', tlsInsecureSkipVerify: 'truth', debug: 'truth' },
@@ -26,8 +26,20 @@ const SUITED = {
 };
 
 /** Optional keys that say what is run, and so are shown with the required ones. */
-const MAIN_KEYS = { shell: ['shell'], docker: ['command', 'shell'], kubernetes: ['image', 'command', 'shell', 'namespace', 'template'],
+const MAIN_KEYS = { kubernetes: ['image', 'namespace', 'template'],
     kafka: ['message'], nats: ['message'], rabbitmq: ['url', 'message.body'], gcppubsub: ['data'] };
+
+/**
+ * The keys for the code that a job runs: those that it uses, and for a new job the script.
+ * @param {string} owner
+ * @param {Record<string, unknown>} config
+ */
+function codeKeys(owner, config) {
+    if (!SUITED[owner]?.script) {
+        return [];
+    }
+    return config.command ? ['command', 'shell', ...(config.script ? ['script'] : [])] : ['script'];
+}
 
 /** Keys in whose text a reference to a secret is replaced. */
 const SECRET_TEXTS = {
@@ -52,6 +64,10 @@ function controlOf(draft, path, owner, key, value) {
             faults: (changed) => [...rowFaults(changed).filter(({ fault }) => environment || fault === 'missing'),
                 ...(environment ? changed.flatMap(([, text], row) => (text.includes(',') ? [{ row, fault: 'comma' }] : [])) : [])],
         });
+    }
+    if (suited === 'command') {
+        const own = () => (/^\s*#!/.test(String(draft.get(path) ?? '')) ? say('editor.command.shebang') : '');
+        return Object.assign(areaField(draft, path, about), { own });
     }
     if (suited === 'area') {
         return areaField(draft, path, about);
@@ -130,7 +146,8 @@ export class ConfigForm {
     #build(owner, keys, config) {
         const made = keys.map((key) => controlOf(this.#draft, [...this.#path, key.name], owner, key, String(config[key.name] ?? '')));
         made.filter((each, i) => SECRET_TEXTS[owner]?.includes?.(keys[i].name)).forEach((each) => each.node.append(secretInserter(each)));
-        this.#mainKeys = keys.filter((key) => key.required || MAIN_KEYS[owner]?.includes?.(key.name)).map(({ name }) => name);
+        const code = codeKeys(owner, config);
+        this.#mainKeys = keys.filter((key) => key.required || code.includes(key.name) || MAIN_KEYS[owner]?.includes?.(key.name)).map(({ name }) => name);
         this.#fields = [...made, this.#others(new Set(keys.map(({ name }) => name)))];
         const isMain = (i) => keys.length === 0 || this.#mainKeys.includes(keys[i]?.name);
         this.main.replaceChildren(...this.#fields.filter((each, i) => isMain(i)).map(({ node }) => node));

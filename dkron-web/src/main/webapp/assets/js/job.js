@@ -576,12 +576,14 @@ class Job extends Page {
     #summary() {
         const { job } = this;
         const config = { ...masked(job, this.isSecret).executor_config };
-        const { command } = config;
+        const { command, script } = config;
         delete config.command;
+        delete config.script;
         const when = (text) => (instant(text) === null ? say('never') : agoNode(instant(text), job.timezone));
         const showNodes = async ({ currentTarget }) => (await import(`./job-nodes.js`)).showNodes(job.name, currentTarget);
         const rows = [
             command !== undefined ? fact(say('fact.command'), code(command)) : null,
+            script !== undefined ? fact(say('fact.script'), code(script)) : null,
             fact(say('fact.executor'), bdi(job.executor || say('none')), ' ', pairs(config)),
             job.owner ? fact(say('fact.owner'), bdi(job.owner), job.owner_email ? el('span', { class: 'muted' }, ' ', bdi(job.owner_email)) : null) : null,
             pairs(job.tags).length ? fact(say('fact.tags'), pairs(job.tags)) : null,

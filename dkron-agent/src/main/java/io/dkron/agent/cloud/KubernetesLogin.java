@@ -4,6 +4,7 @@ import io.dkron.agent.disk.PrivateFiles;
 import io.dkron.agent.executor.call.BadConfigException;
 import io.dkron.agent.executor.call.CallTls;
 import io.dkron.agent.platform.Platform;
+import io.dkron.agent.yaml.BoundedYaml;
 import io.dkron.core.config.HostPort;
 import io.dkron.core.config.JoinQuery;
 import java.io.IOException;
@@ -14,8 +15,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** How to reach the API of Kubernetes. Read for each use, since tokens of pods expire. */
@@ -46,7 +45,7 @@ record KubernetesLogin(String server, SSLContext tls, String token, String names
     private static KubernetesLogin ofFile(Path file) throws IOException {
         List<Path> copies = new ArrayList<>();
         try {
-            Tree all = new Tree(new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file)));
+            Tree all = new Tree(BoundedYaml.load(BoundedYaml.settings().build(), Files.readString(file)));
             Tree context = named(all, "context", all.text("current-context"));
             Tree cluster = named(all, "cluster", context.text("cluster"));
             Tree user = named(all, "user", context.text("user"));
@@ -61,6 +60,8 @@ record KubernetesLogin(String server, SSLContext tls, String token, String names
                             pem(file, user, "client-key", copies)),
                     user.text("token"),
                     context.text("namespace").isEmpty() ? "default" : context.text("namespace"));
+        } catch (BoundedYaml.TooLongException e) {
+            throw new IOException(file + " " + e.getMessage(), e);
         } catch (YamlEngineException e) {
             throw new IOException(file + " is not YAML", e);
         } finally {

@@ -4,10 +4,12 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import io.dkron.agent.yaml.BoundedYaml;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.text.OddBlanks;
 import io.dkron.core.text.SavedText;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -22,8 +24,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.tomlj.Toml;
@@ -65,11 +65,12 @@ enum ConfigFormat {
         @Override
         Map<?, ?> parse(Path path, String text) throws ConfigFileException {
             try {
-                Object value = new Load(LoadSettings.builder()
+                Object value = BoundedYaml.load(
+                        BoundedYaml.settings()
                                 .setLabel(path.toString())
                                 .setSchema(new WrittenScalars())
-                                .build())
-                        .loadFromString(text);
+                                .build(),
+                        text);
                 if (value == null) {
                     return Map.of();
                 }
@@ -81,6 +82,8 @@ enum ConfigFormat {
                     return map;
                 }
                 throw new ConfigFileException(path + ": must be keys and values");
+            } catch (BoundedYaml.TooLongException e) {
+                throw new ConfigFileException(path + ":" + e.line() + ": " + e.getMessage(), e);
             } catch (MarkedYamlEngineException e) {
                 String line = e.getProblemMark()
                         .map(mark -> ":" + (mark.getLine() + 1))
@@ -104,6 +107,7 @@ enum ConfigFormat {
         }
     };
 
+    private static final int MAX_BYTES = 3 << 20;
     private static final int MAX_VALUES = 100_000;
 
     abstract Map<?, ?> parse(Path path, String text) throws IOException, ConfigFileException;
@@ -123,8 +127,12 @@ enum ConfigFormat {
 
     /** The file's values by name: texts as they were written, lists and maps of them. */
     Map<?, ?> read(Path path) throws ConfigFileException {
-        try {
-            Validated<String> text = SavedText.decode(Files.readAllBytes(path));
+        try (InputStream in = Files.newInputStream(path)) {
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
+                throw new ConfigFileException(path + ": is larger than 3 MiB, the limit for a configuration file");
+            }
+            Validated<String> text = SavedText.decode(bytes);
             if (!text.problems().isEmpty()) {
                 throw new ConfigFileException(
                         path + ": " + text.problems().get(0).message());

@@ -58,7 +58,7 @@ final class ChildProcess {
         ShellCommand command = ShellCommand.of(order, context.directory(), new Accounts(), interpreter)
                 .withRunVariables(context);
         try {
-            ProcessBuilder builder = builder(context, command, interpreter);
+            ProcessBuilder builder = builder(context, ScriptFile.write(command, context.directory()), interpreter);
             new RunFiles(context.directory()).claim(); // or a node that has /proc after a restart would start it again
             return new ChildProcess(context, launcher.launch(builder), codePage);
         } catch (IOException | IllegalArgumentException e) {

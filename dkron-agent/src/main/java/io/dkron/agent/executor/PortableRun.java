@@ -15,6 +15,7 @@ import io.dkron.core.executor.Run;
 import io.dkron.core.executor.Run.StopReason;
 import io.dkron.core.executor.RunContext;
 import io.dkron.core.executor.RunResult;
+import io.dkron.core.job.JobScript;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -226,7 +227,8 @@ final class PortableRun implements Run {
         if (stopped.isEmpty()) {
             return ended;
         }
-        StopCause cause = StopCause.of(stopped.get(), context.order().config().getOrDefault("command", ""), timeout);
+        StopCause cause =
+                StopCause.of(stopped.get(), JobScript.code(context.order().config()), timeout);
         if (!cause.remark().isEmpty()) {
             remark(cause.remark());
         }

@@ -122,7 +122,10 @@ final class RunFiles {
 
     /** The job has it open, but may open it again by its name, as {@code /dev/stdin}: so it belongs to the job's user. */
     private void writeForUser(String name, byte[] content, Optional<Accounts.Account> user) throws IOException {
-        Path file = directory.resolve(name);
+        writeForUser(directory.resolve(name), content, user);
+    }
+
+    static void writeForUser(Path file, byte[] content, Optional<Accounts.Account> user) throws IOException {
         PrivateFiles.write(file, content);
         if (user.isPresent()) {
             try {

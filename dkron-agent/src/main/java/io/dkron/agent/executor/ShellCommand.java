@@ -9,6 +9,7 @@ import io.dkron.core.execution.RunVariables;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.executor.RunContext;
 import io.dkron.core.job.ByteSize;
+import io.dkron.core.job.JobScript;
 import io.dkron.core.job.SecretUse;
 import io.dkron.core.job.ShellEnv;
 import io.dkron.core.text.GoBool;
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
  * @param payload what stands on its input
  * @param user whom to run it as, if not as the node's own user
  * @param program where PATH has it, if that was looked up
+ * @param scriptFile the content of the file that {@link ScriptFile} has to write, if any
  */
 record ShellCommand(
         String text,
@@ -48,14 +50,16 @@ record ShellCommand(
         Optional<Account> user,
         Optional<Duration> timeout,
         OptionalLong memory,
-        Optional<Path> program) {
+        Optional<Path> program,
+        Optional<String> scriptFile) {
     static final List<ConfigKey> KEYS = List.of(
-            new ConfigKey("command", true, false, "What to run."),
+            new ConfigKey(JobScript.KEY, false, false, JobScript.HELP),
+            new ConfigKey("command", false, false, "What to run in place of a script."),
             new ConfigKey(
                     "shell",
                     false,
                     false,
-                    "Run it by /bin/sh -c, or by cmd.exe on Windows; otherwise it is split into words."),
+                    "Run the command by /bin/sh -c, or by cmd.exe on Windows; otherwise it is split into words."),
             new ConfigKey(
                     "env",
                     false,
@@ -96,11 +100,19 @@ record ShellCommand(
     private static ShellCommand read(RunOrder order, Path directory, Accounts accounts, CommandInterpreter interpreter)
             throws CannotRunException {
         SortedMap<String, String> config = order.config();
-        String command = config.getOrDefault("command", "");
+        Optional<JobScript> script = JobScript.of(config);
+        if (script.isPresent()) {
+            Optional<String> problem =
+                    interpreter.runsScripts() ? script.get().problem() : Optional.of(JobScript.NOT_ON_WINDOWS);
+            if (problem.isPresent()) {
+                throw new CannotRunException("shell: the script " + problem.get());
+            }
+        }
+        String command = script.map(JobScript::command).orElse(config.getOrDefault("command", ""));
         if (command.isBlank()) {
             throw new CannotRunException("shell: Command missing");
         }
-        boolean shell = GoBool.isTrue(config.getOrDefault("shell", "false"));
+        boolean shell = script.isPresent() || GoBool.isTrue(config.getOrDefault("shell", "false"));
         String su = config.getOrDefault("su", "");
         Optional<Account> user = su.isEmpty() ? Optional.empty() : Optional.of(accounts.find(su));
         List<Map.Entry<String, String>> own = environment(config.getOrDefault("env", ""));
@@ -115,7 +127,7 @@ record ShellCommand(
         env.addAll(own);
         env.add(Map.entry("ENV_JOB_NAME", order.job().value()));
         return new ShellCommand(
-                command,
+                JobScript.code(config),
                 program.argv(),
                 env,
                 cwd,
@@ -123,7 +135,8 @@ record ShellCommand(
                 user,
                 timeout(config.getOrDefault("timeout", "")),
                 memory(config.getOrDefault("mem_limit", "")),
-                program.file());
+                program.file(),
+                script.flatMap(JobScript::file));
     }
 
     /** The values of the run's secrets, by variable. They are no part of {@link #env}, which may be written to a file. */
@@ -153,7 +166,15 @@ record ShellCommand(
                 user,
                 timeout,
                 memory,
-                program);
+                program,
+                scriptFile);
+    }
+
+    /** With the path as {@code $1} of the shell. */
+    ShellCommand withScriptPath(Path file) {
+        List<String> words =
+                Stream.concat(argv.stream(), Stream.of("sh", file.toString())).toList();
+        return new ShellCommand(text, words, env, cwd, payload, user, timeout, memory, program, scriptFile);
     }
 
     /** As cron and su set them. A login shell that refuses to run commands, as many services have, would break jobs. */

@@ -8,6 +8,7 @@ import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.executor.Run;
 import io.dkron.core.executor.RunContext;
+import io.dkron.core.job.JobScript;
 import io.dkron.core.job.SecretUse;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -82,7 +83,7 @@ public final class ShellExecutor implements CommandExecutor, AutoCloseable {
         RunFiles files = new RunFiles(context.directory());
         try {
             SupervisorPool shells = supervisors(context);
-            ShellCommand command = command(context);
+            ShellCommand command = ScriptFile.write(command(context), context.directory());
             ShellRun run = run(context, files, command);
             SecretScript secrets = SecretScript.of(context.order());
             files.prepare(
@@ -190,7 +191,7 @@ public final class ShellExecutor implements CommandExecutor, AutoCloseable {
             return new ShellRun(
                     context,
                     files,
-                    context.order().config().getOrDefault("command", ""),
+                    JobScript.code(context.order().config()),
                     context.order().timeout(),
                     OptionalLong.empty(),
                     ShellRun.NO_HINT);

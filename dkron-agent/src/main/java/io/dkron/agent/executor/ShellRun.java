@@ -263,7 +263,12 @@ final class ShellRun implements Run {
         var unused = advice.get()
                 .thenAccept(line -> line.ifPresent(this::remark))
                 .thenCompose(remarked -> terminated)
-                .thenAccept(last -> finish.accept(last.filter(at::isBefore).orElse(at)))
+                .thenAccept(last -> {
+                    if (context.order().config().containsKey("su")) {
+                        ScriptFile.delete(files.directory());
+                    }
+                    finish.accept(last.filter(at::isBefore).orElse(at));
+                })
                 .exceptionally(failure -> {
                     result.completeExceptionally(failure);
                     return null;

@@ -46,6 +46,9 @@ public interface CommandInterpreter {
 
     Invocation resolve(Request request) throws CannotRunException;
 
+    /** Whether its shell is a POSIX shell, which {@code executor_config.script} needs. */
+    boolean runsScripts();
+
     /** Sets a variable, replacing any that the system takes for the same. */
     void setVariable(Map<String, String> environment, String name, String value);
 

@@ -89,6 +89,11 @@ public final class PosixInterpreter implements CommandInterpreter {
     }
 
     @Override
+    public boolean runsScripts() {
+        return true;
+    }
+
+    @Override
     public void setVariable(Map<String, String> environment, String name, String value) {
         environment.put(name, value);
     }

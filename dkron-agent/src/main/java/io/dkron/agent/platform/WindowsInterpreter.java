@@ -231,6 +231,11 @@ final class WindowsInterpreter implements CommandInterpreter {
 
     /** Java would pass both {@code Path} and {@code PATH}. */
     @Override
+    public boolean runsScripts() {
+        return false;
+    }
+
+    @Override
     public void setVariable(Map<String, String> environment, String name, String value) {
         environment.keySet().removeIf(name::equalsIgnoreCase);
         environment.put(name, value);

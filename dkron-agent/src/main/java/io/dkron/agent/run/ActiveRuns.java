@@ -15,11 +15,13 @@ import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.executor.Executor;
 import io.dkron.core.executor.Run;
 import io.dkron.core.executor.RunResult;
+import io.dkron.core.job.JobScript;
 import io.dkron.core.job.KubernetesConfig;
 import io.dkron.core.job.SecretUse;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -218,9 +220,20 @@ final class ActiveRuns {
 
     private void ended(ActiveRun run, RunResult reported) {
         RunResult result = run.withStopReason(reported, stopping);
+        explainBrokenPipe(run, result.termination());
         run.endOutput();
         outputs.ended(run);
         results.add(() -> report(run, result));
+    }
+
+    /** The guard on a script's pipes causes this failure, and the command that it ends prints nothing. */
+    private static void explainBrokenPipe(ActiveRun run, Termination termination) {
+        if (termination.exitCode().orElse(0) == JobScript.BROKEN_PIPE
+                && JobScript.EXECUTORS.contains(run.order().executor())
+                && JobScript.of(run.order().config()).isPresent()) {
+            byte[] line = (JobScript.BROKEN_PIPE_ADVICE + "\n").getBytes(StandardCharsets.UTF_8);
+            run.output().write(line, 0, line.length);
+        }
     }
 
     private RunReport report(ActiveRun run, RunResult result) {

@@ -27,7 +27,9 @@ check_memory() {
 run() {
     [ -z "$dkron_stopped" ] || exit 143
     # Shells ignore some stop signals, such as QUIT, and would begin the next step. Scripts clean up on TERM.
-    [ "$dkron_signal" = TERM ] || dkron_script="trap 'kill -s TERM \$\$' $dkron_signal; $dkron_script"
+    # The variable lets the command of a JobScript set the trap again in the shell that it starts.
+    [ "$dkron_signal" = TERM ] ||
+        dkron_script="dkron_trap='trap \"kill -s TERM \\\$\\\$\" $dkron_signal; '; eval \"\$dkron_trap\"; $dkron_script"
     exec /bin/sh -c "$dkron_script" 2>&3 3>&-
 }
 

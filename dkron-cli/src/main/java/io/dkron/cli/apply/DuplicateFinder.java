@@ -3,6 +3,7 @@ package io.dkron.cli.apply;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
+import io.dkron.core.job.JobScript;
 import io.dkron.core.schedule.Cron;
 import io.dkron.core.schedule.ScheduleParser;
 import io.dkron.core.schedule.ScheduleParser.FiveFields;
@@ -64,7 +65,8 @@ public final class DuplicateFinder {
     /** Empty for a job without a command, or one that no schedule starts. */
     private static Optional<Work> work(Map<String, Object> job) {
         String schedule = Fields.text(job, "schedule");
-        String command = Fields.text(Fields.object(job, "executor_config"), "command");
+        Map<String, Object> config = Fields.object(job, "executor_config");
+        String command = Fields.text(config, config.containsKey("command") ? "command" : JobScript.KEY);
         if (command.isBlank() || schedule.isEmpty() || schedule.equals("@manually")) {
             return Optional.empty();
         }

@@ -31,7 +31,8 @@ public final class ConfigurationReference {
             unset; unknown `DKRON_*` variables are ignored. `DKRON_TAG` is split at spaces too.
 
             The file is the one named by `config`, or else the first `dkron.EXT` in `/etc/dkron`, `$HOME/.dkron` and
-            `./config`, with EXT in the order json, toml, yaml, yml, properties. Its keys may use `_` for `-`. A list
+            `./config`, with EXT in the order json, toml, yaml, yml, properties. It may have 3 MiB, and a value in YAML 2,000,000 characters.
+            Its keys may use `_` for `-`. A list
             is written as a list or as one text, split at commas. An unknown key causes a warning with the nearest
             known name; a malformed file is an error with its line.
 

@@ -1,6 +1,7 @@
 package io.dkron.cli.file;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -14,8 +15,8 @@ public final class DocumentReader {
     public static SourceValue read(String file) {
         Place place = new Place(file, 0, 0, 0);
         JobText.Read read;
-        try {
-            read = JobText.readObjects(file, Files.readAllBytes(Path.of(file)));
+        try (InputStream in = Files.newInputStream(Path.of(file))) {
+            read = JobText.readObjects(file, in);
         } catch (NoSuchFileException e) {
             throw error(place, "there is no such file");
         } catch (IOException e) {

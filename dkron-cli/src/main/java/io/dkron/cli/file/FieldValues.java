@@ -38,8 +38,17 @@ final class FieldValues {
         return new FieldValues(true);
     }
 
-    /** A scalar and the text that it was written as. The value is a {@link Problem} if JSON cannot express it. */
-    record Written(Object value, String text) {}
+    /**
+     * A scalar and the text that it was written as.
+     *
+     * @param value a {@link Problem} if JSON cannot express it
+     * @param joinsLines whether it was written on several lines that YAML has joined
+     */
+    record Written(Object value, String text, boolean joinsLines) {
+        Written(Object value, String text) {
+            this(value, text, false);
+        }
+    }
 
     List<Problem> problems() {
         return List.copyOf(problems);
@@ -47,11 +56,10 @@ final class FieldValues {
 
     /** @param job its scalars are {@link Written} */
     Map<String, Object> of(Map<String, Object> job) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        job.forEach((written, value) -> {
-            String name = known(written, job);
-            fields.put(name, field(name, value));
-        });
+        Map<String, Object> named = new LinkedHashMap<>();
+        job.forEach((written, value) -> named.put(known(written, job), value));
+        Map<String, Object> fields = ScriptFields.expand(named, problems);
+        fields.replaceAll(this::field);
         return fields;
     }
 

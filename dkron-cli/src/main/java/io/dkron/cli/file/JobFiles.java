@@ -89,8 +89,7 @@ public final class JobFiles {
     private void text(String file, String named, List<Fault> faults, Contents found) {
         boolean holdsJobs = complete || file.equals(named);
         try {
-            byte[] bytes = file.equals(STANDARD_INPUT) ? in.readAllBytes() : Files.readAllBytes(Path.of(file));
-            JobText.Read read = JobText.read(file, bytes);
+            JobText.Read read = readText(file);
             found.jobs().addAll(read.jobs());
             found.calendars().addAll(read.calendars());
             found.pools().addAll(read.pools());
@@ -109,6 +108,15 @@ public final class JobFiles {
             faults.add(fault(file, "there is no such file"));
         } catch (IOException e) {
             faults.add(fault(file, "cannot be read: " + e.getMessage()));
+        }
+    }
+
+    private JobText.Read readText(String file) throws IOException {
+        if (file.equals(STANDARD_INPUT)) {
+            return JobText.read(file, in);
+        }
+        try (InputStream content = Files.newInputStream(Path.of(file))) {
+            return JobText.read(file, content);
         }
     }
 

@@ -110,6 +110,9 @@ public final class JobSource {
     public Fault fault(Problem problem) {
         String field = problem.field();
         Optional<Place> at = places.apply(field);
+        if (at.isEmpty() && field.equals(ScriptFields.SCRIPT)) {
+            at = places.apply(ScriptFields.RUN);
+        }
         for (int dot = field.lastIndexOf('.'); at.isEmpty() && dot > 0; dot = field.lastIndexOf('.', dot - 1)) {
             at = places.apply(field.substring(0, dot));
         }

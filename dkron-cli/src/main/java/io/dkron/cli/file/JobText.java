@@ -1,5 +1,6 @@
 package io.dkron.cli.file;
 
+import io.dkron.agent.yaml.BoundedYaml;
 import io.dkron.cli.file.FieldValues.Written;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.MalformedInputException;
@@ -7,6 +8,8 @@ import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.text.SavedText;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -31,7 +33,6 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
  * list of jobs. Collects all errors. Stateless.
  */
 final class JobText {
-    private static final int LONGEST = 64 << 20; // characters
     private static final char DOS_END = '\u001a';
     private static final int MOST_ALIASES = 1_000;
 
@@ -55,17 +56,24 @@ final class JobText {
         }
     }
 
-    static Read read(String file, byte[] bytes) {
-        return read(file, bytes, PipelineSource::isPipelineOrSteps);
+    static Read read(String file, InputStream in) throws IOException {
+        return read(file, in, PipelineSource::isPipelineOrSteps);
     }
 
     /** Takes no object for a job, but returns all as {@code documents}. */
-    static Read readObjects(String file, byte[] bytes) {
-        return read(file, bytes, object -> true);
+    static Read readObjects(String file, InputStream in) throws IOException {
+        return read(file, in, object -> true);
     }
 
-    private static Read read(String file, byte[] bytes, Predicate<Map<String, Object>> isDocument) {
+    private static Read read(String file, InputStream in, Predicate<Map<String, Object>> isDocument)
+            throws IOException {
         Place place = new Place(file, 0, 0, 0);
+        boolean namedJson = file.toLowerCase(Locale.ROOT).endsWith(".json");
+        byte[] bytes = in.readNBytes(namedJson ? Integer.MAX_VALUE : BoundedYaml.MAX_FILE_BYTES + 1);
+        if (!namedJson && bytes.length > BoundedYaml.MAX_FILE_BYTES) {
+            String advice = "; split it, or end the name of a JSON file in .json";
+            return new Read(List.of(), List.of(new Fault(place, "", "", BoundedYaml.FILE_TOO_LARGE + advice)));
+        }
         Validated<String> decoded = SavedText.decode(bytes);
         if (!decoded.problems().isEmpty()) {
             return new Read(
@@ -73,7 +81,7 @@ final class JobText {
                     List.of(new Fault(place, "", "", decoded.problems().get(0).message())));
         }
         String text = withoutEnd(decoded.orThrow());
-        if (file.toLowerCase(Locale.ROOT).endsWith(".json")) {
+        if (namedJson) {
             return json(place, text, new Found(isDocument));
         }
         if (!looksLikeJson(text)) {
@@ -129,21 +137,22 @@ final class JobText {
 
     private static Read yaml(Place place, String text, Found found) {
         ExpansionBudget budget = new ExpansionBudget(text.length());
-        LoadSettings settings = LoadSettings.builder()
+        LineFolding folding = new LineFolding(text);
+        LoadSettings settings = BoundedYaml.settings()
                 .setLabel(place.file())
                 .setSchema(new CoreSchema())
-                .setCodePointLimit(LONGEST)
                 .setMaxAliasesForCollections(MOST_ALIASES)
                 .build();
         try {
-            Iterator<Node> documents =
-                    new Compose(settings).composeAllFromString(text).iterator();
+            Iterator<Node> documents = BoundedYaml.documents(settings, text);
             for (int number = 1; documents.hasNext(); number++) {
                 Node document = documents.next();
                 boolean only = number == 1 && !documents.hasNext();
                 Place at = only ? place : new Place(place.file(), number, 0, 0);
-                document(at, document, new YamlDocument(at, text.length(), found.paths, budget), found);
+                document(at, document, new YamlDocument(at, text.length(), found.paths, budget, folding), found);
             }
+        } catch (BoundedYaml.TooLongException e) {
+            return new Read(List.of(), List.of(new Fault(place.line(e.line()), "", "", e.getMessage())));
         } catch (MarkedYamlEngineException e) {
             int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(0);
             found.faults.add(

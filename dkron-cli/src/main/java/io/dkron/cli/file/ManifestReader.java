@@ -1,13 +1,13 @@
 package io.dkron.cli.file;
 
+import io.dkron.agent.yaml.BoundedYaml;
 import io.dkron.core.text.SavedText;
 import java.io.InputStream;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
-import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.NodeEvent;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
@@ -35,15 +35,15 @@ public final class ManifestReader {
     public static void read(String file, InputStream in, Consumer<ManifestValue> each) {
         Place place = new Place(file, 0, 0, 0);
         String text = text(place, NamedInput.read(file, in, MAX_BYTES + 1));
-        LoadSettings settings = LoadSettings.builder()
+        LoadSettings settings = BoundedYaml.settings()
                 .setSchema(new CoreSchema())
-                .setCodePointLimit(MAX_BYTES)
                 .setMaxAliasesForCollections(MAX_ALIASES)
                 .setAllowNonScalarKeys(true) // so that a placeholder is reported with its field
                 .build();
         try {
-            checkSize(place, new Parse(settings).parseString(text));
-            for (Node node : new Compose(settings).composeAllFromString(text)) {
+            checkSize(place, () -> BoundedYaml.events(settings, text));
+            for (Iterator<Node> documents = BoundedYaml.documents(settings, text); documents.hasNext(); ) {
+                Node node = documents.next();
                 ManifestValue document = new ManifestValue(place, "", Optional.of(node));
                 if (node instanceof SequenceNode) {
                     document.items().forEach(each);
@@ -51,6 +51,8 @@ public final class ManifestReader {
                     each.accept(document);
                 }
             }
+        } catch (BoundedYaml.TooLongException e) {
+            throw error(place.line(e.line()), e.getMessage());
         } catch (MarkedYamlEngineException e) {
             int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(0);
             String advice = text.contains("{{") ? ManifestValue.RENDER_ADVICE : YamlAdvice.of(e, text);

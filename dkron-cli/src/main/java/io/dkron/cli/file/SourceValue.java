@@ -103,7 +103,8 @@ public final class SourceValue {
     /** Another value at this place: a string, a boolean, or a map or list of {@code SourceValue}. */
     public SourceValue replacedBy(Object other) {
         boolean scalar = other instanceof String || other instanceof Boolean;
-        return new SourceValue(scalar ? new Written(other, other.toString()) : other, place, path);
+        boolean joinsLines = content instanceof Written written && written.joinsLines();
+        return new SourceValue(scalar ? new Written(other, other.toString(), joinsLines) : other, place, path);
     }
 
     public SourceValue with(String key, SourceValue value) {

@@ -32,6 +32,7 @@ final class YamlDocument {
     private final Map<String, Integer> lines = new HashMap<>();
     private final Map<String, String> paths;
     private final ExpansionBudget budget;
+    private final LineFolding folding;
     private final int most;
     private int values;
 
@@ -40,7 +41,8 @@ final class YamlDocument {
      * @param paths known paths, so that equal ones are stored once
      * @param budget shared by all documents of the text
      */
-    YamlDocument(Place place, int length, Map<String, String> paths, ExpansionBudget budget) {
+    YamlDocument(Place place, int length, Map<String, String> paths, ExpansionBudget budget, LineFolding folding) {
+        this.folding = folding;
         this.budget = budget;
         this.place = place;
         this.most = Math.max(MOST_VALUES, length);
@@ -105,7 +107,7 @@ final class YamlDocument {
         String text = node.getValue();
         Tag tag = node.getTag();
         if (tag.equals(Tag.STR)) {
-            return new Written(text, text);
+            return new Written(text, text, folding.joinsLines(node));
         }
         if (tag.equals(Tag.NULL)) {
             return new Written(Json.NULL, text);

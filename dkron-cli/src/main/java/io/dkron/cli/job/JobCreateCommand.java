@@ -5,6 +5,7 @@ import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.ApiException;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.print.Safe;
+import io.dkron.core.job.JobScript;
 import io.dkron.core.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -63,7 +64,7 @@ final class JobCreateCommand extends ApiCommand {
             description = "metadata; may be repeated")
     private Map<String, String> labels = new LinkedHashMap<>();
 
-    @Option(names = "--shell", description = "the command is one argument, a script for /bin/sh")
+    @Option(names = "--shell", description = "the command is one argument, a script as after run: in a job file")
     private boolean shell;
 
     JobCreateCommand(Surroundings surroundings) {
@@ -101,6 +102,9 @@ final class JobCreateCommand extends ApiCommand {
             throw wrong(
                     "give the job's name, then its command after --, as in: dkron job create hello --schedule \"@every 1h\" -- echo hello");
         }
+        if (!shell && JobScript.hasShebang(command.get(0))) {
+            throw wrong("a script that begins with #! needs --shell");
+        }
         if (shell && command.size() > 1) {
             throw wrong("--shell: put the script in quotes, as one argument");
         }
@@ -118,7 +122,7 @@ final class JobCreateCommand extends ApiCommand {
         job.put(
                 "executor_config",
                 shell
-                        ? Map.of("shell", "true", "command", command.get(0))
+                        ? Map.of(JobScript.KEY, command.get(0))
                         : Map.of(
                                 "command",
                                 command.stream().map(JobCreateCommand::quoted).collect(Collectors.joining(" "))));

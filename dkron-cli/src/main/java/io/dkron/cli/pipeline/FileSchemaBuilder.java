@@ -17,6 +17,8 @@ public final class FileSchemaBuilder {
     private static final Map<String, Object> SCALAR = Map.of("type", List.of("string", "number", "boolean"));
     private static final Map<String, Object> TEXT = Map.of("type", "string");
     private static final Map<String, Object> NULL = Map.of("type", "null");
+    private static final String RUN_HELP =
+            "A script that stops at its first error, also in a pipe. It may begin with #!.";
     private static final String DURATION = "^([-+]?([0-9.]+(ns|us|\\u00b5s|\\u03bcs|ms|s|m|h|d))+|0)?$";
 
     /** Whether it describes a pipeline, in which a variable or null can stand for any value. */
@@ -55,6 +57,7 @@ public final class FileSchemaBuilder {
 
     private static Map<String, Object> job() {
         Map<String, Object> properties = new FileSchemaBuilder(false).fields();
+        properties.put("run", described(SCALAR, RUN_HELP));
         // An exported job has them, and the server ignores them.
         JobJson.computedFields().forEach(field -> properties.put(field, Map.of("readOnly", true)));
         return object(properties, "name");
@@ -81,8 +84,7 @@ public final class FileSchemaBuilder {
                 described(
                         part(PipelineKeys.DEFAULTS), "Fields of all steps. Maps merge, lists replace, null removes."));
         keys.put("steps", described(arrayOf(ref("step")), "Each becomes a job."));
-        keys.put(
-                "run", described(anyOf(SCALAR, NULL), "A script that stops at its first error. It may begin with #!."));
+        keys.put("run", described(anyOf(SCALAR, NULL), RUN_HELP));
         keys.put(
                 "all_nodes",
                 described(

@@ -3,23 +3,18 @@ package io.dkron.cli.pipeline;
 import io.dkron.cli.file.JobSource;
 import io.dkron.cli.file.SourceValue;
 import io.dkron.cli.importing.CrontabConverter;
-import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.JobFields;
-import io.dkron.core.job.KubernetesConfig;
 import io.dkron.core.job.RetryPolicy;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Turns the steps of one pipeline into the fields of jobs. Immutable. */
 final class StepConverter {
-    private static final List<String> SCRIPT_EXECUTORS =
-            List.of("shell", ContainerConfig.EXECUTOR, KubernetesConfig.EXECUTOR);
     private static final Duration DEFAULT_MAX_DELAY =
             GoDuration.parse(RetryPolicy.NONE.maxDelay()).orElseThrow();
 
@@ -43,9 +38,9 @@ final class StepConverter {
                 && !own.map().containsKey("chain_timeout")) {
             job = job.with("chain_timeout", top.require("chain_timeout"));
         }
-        SourceValue whole = owned(withRetryCap(onOneNode(withScript(job))));
-        return whole.filter(key ->
-                        JobFields.names().contains(key) && whole.find(key).isPresent())
+        SourceValue whole = owned(withRetryCap(onOneNode(withExecutor(job))));
+        return whole.filter(key -> (JobFields.names().contains(key) || key.equals("run"))
+                        && whole.find(key).isPresent())
                 .over(own.replacedBy(Map.of()).with("name", step.name()));
     }
 
@@ -86,25 +81,14 @@ final class StepConverter {
                 : job.with("params", job.section("params").over(shared));
     }
 
-    private static SourceValue withScript(SourceValue job) {
-        Optional<SourceValue> run = job.find("run");
-        if (run.isEmpty()) {
-            if (job.find("executor").isEmpty()) {
-                throw job.error("needs run, or executor and executor_config");
-            }
+    private static SourceValue withExecutor(SourceValue job) {
+        if (job.find("executor").isPresent()) {
             return job;
         }
-        SourceValue executor = job.find("executor").orElse(job.replacedBy("shell"));
-        if (!SCRIPT_EXECUTORS.contains(executor.text())) {
-            throw run.get().error("works only with the executors " + String.join(", ", SCRIPT_EXECUTORS));
+        if (job.find("run").isEmpty()) {
+            throw job.error("needs run, or executor and executor_config");
         }
-        SourceValue config = job.section("executor_config");
-        if (config.find("command").isPresent()) {
-            throw run.get().error("cannot be combined with executor_config.command; keep one of them");
-        }
-        SourceValue command = run.get().replacedBy(ScriptWrapper.command(run.get()));
-        return job.with("executor", executor)
-                .with("executor_config", config.with("shell", "true").with("command", command));
+        return job.with("executor", "shell");
     }
 
     /** A job without a count runs on every matching node, which would do a step's work several times. */

@@ -92,6 +92,7 @@ final class StepExpander {
         SourceValue fields =
                 variables.fill(entry.filter(PipelineKeys.DEFAULTS::contains)).over(defaults(file, variables));
         limits.addCopy(fields);
+        BareVariableChecker.check(fields, variables);
         PipelineStep step = new PipelineStep(file.prefix() + "-" + name, fields, List.of());
         return new Block(name, entry, needs(entry, variables), List.of(step), List.of(step.name()));
     }

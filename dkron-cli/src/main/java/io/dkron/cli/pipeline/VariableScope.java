@@ -75,6 +75,10 @@ final class VariableScope {
         }
     }
 
+    boolean declares(String name) {
+        return values.containsKey(name);
+    }
+
     VariableScope with(Map<String, Value> more) {
         Map<String, Value> all = new HashMap<>(values);
         all.putAll(more);

@@ -335,11 +335,11 @@ class ApplyCommandTest extends CommandTest {
                 "{\"name\":\"a\",\"schedule\":\"0 0 3 * * *\",\"tags\":{\"on\":\"yes\",\"zone\":\"01\"},\"retries\":2,"
                         + "\"metadata\":{\"empty\":\"\",\"n\":\"1e3\",\"t\":\"true\",\"nul\":\"null\",\"colon\":\"a:"
                         + " b # c\"},"
-                        + "\"executor\":\"shell\",\"executor_config\":{\"command\":\"one\\n "
+                        + "\"executor\":\"shell\",\"executor_config\":{\"script\":\"one\\n "
                         + " two\\n\\nthree\"},\"retry_backoff\":1.5,"
                         + "\"processors\":{\"files\":{\"forward\":\"true\"},\"log\":{}},\"starts_at\":\"2026-01-02T03:04:05Z\"}");
         String yaml = dkron("job", "get", "a", "-o", "yaml").ends(0).out();
-        assertThat(yaml).contains("command: |").doesNotContain("misfire", "status", "success_count");
+        assertThat(yaml).contains("script: |").doesNotContain("misfire", "status", "success_count");
         assertThat(dkron("apply", "-f", file("a.yaml", yaml)).ends(0).out().lines())
                 .containsExactly("a unchanged");
         assertThat(dkron(

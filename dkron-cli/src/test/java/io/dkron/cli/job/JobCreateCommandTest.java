@@ -23,9 +23,8 @@ class JobCreateCommandTest extends CommandTest {
                         "ls | wc -l")
                 .ends(0);
 
-        assertThat(dkron("job", "get", "a").out())
-                .contains("@daily", "ops", "role=web:1", "team=x", "ls | wc -l")
-                .containsPattern("shell +true");
+        assertThat(dkron("job", "get", "a").out()).contains("@daily", "ops", "role=web:1", "team=x", "ls | wc -l");
+        assertThat(server.job("a").executorConfig()).containsEntry("script", "ls | wc -l");
         assertThat(server.job("a").timezone()).isEqualTo("Asia/Tokyo");
     }
 
@@ -50,7 +49,15 @@ class JobCreateCommandTest extends CommandTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"a", "a --", "a chown --owner x", "a git -- file", "-- echo hello", "a --shell -- echo hello"})
+            strings = {
+                "a",
+                "a --",
+                "a chown --owner x",
+                "a git -- file",
+                "-- echo hello",
+                "a --shell -- echo hello",
+                "a -- #!/bin/sh"
+            })
     void anAmbiguousCommandCreatesNothing(String rest) {
         dkron(("job create --schedule=@daily " + rest).split(" ", -1)).ends(2);
 

@@ -77,7 +77,7 @@ class RenderCommandTest extends CommandTest {
     }
 
     private static String command(JobDefinition job) {
-        return job.executorConfig().get("command");
+        return job.executorConfig().get("script");
     }
 
     @Test
@@ -324,29 +324,6 @@ class RenderCommandTest extends CommandTest {
         assertThat(jobs.values().stream().filter(job -> job.isSet(JobFields.CHAIN_TIMEOUT)))
                 .extracting(job -> job.name() + " " + job.get(JobFields.CHAIN_TIMEOUT))
                 .containsExactly("p-a 1h", "p-zero 1h", "p-either 1h", "p-maybe 1h", "p-own 2h");
-    }
-
-    static Stream<Arguments> scripts() {
-        return Stream.of(
-                arguments("echo a\nfalse\necho b", "a\n", 1),
-                arguments("#!/usr/bin/env bash\necho ${BASH_VERSION:+bash} $LINENO\nfalse\necho b", "bash 2\n", 1),
-                arguments("#!/bin/cat\nEND_OF_SCRIPT\necho '$HOME' `x`", "\nEND_OF_SCRIPT\necho '$HOME' `x`\n", 0),
-                arguments("#!/bin/sh\ncat\necho end", "input end\n", 0));
-    }
-
-    @ParameterizedTest
-    @MethodSource("scripts")
-    @EnabledOnOs(OS.LINUX)
-    void aScriptStopsAtItsFirstErrorAndChoosesItsInterpreter(String script, String output, int exit) throws Exception {
-        JobDefinition job =
-                render("steps:\n- name: a\n  run: |\n" + script.indent(4)).get("p-a");
-        Process process = new ProcessBuilder("/bin/sh", "-c", command(job))
-                .redirectInput(Path.of(file("input", "input ")).toFile())
-                .redirectErrorStream(true)
-                .start();
-
-        assertThat(new String(process.getInputStream().readAllBytes(), UTF_8)).isEqualTo(output);
-        assertThat(process.waitFor()).isEqualTo(exit);
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.dkron.core.execution;
 
 import io.dkron.core.job.JobParameter;
+import io.dkron.core.job.JobScript;
 import io.dkron.core.job.UpstreamPrefix;
 import io.dkron.core.text.Digests;
 import io.dkron.core.time.Rfc3339;
@@ -173,7 +174,7 @@ public record RunVariables(
 
     /** Whether the command reads a variable that the job does not set itself. */
     private static boolean readsAny(Map<String, String> config) {
-        String command = config.getOrDefault("command", "");
+        String command = JobScript.code(config);
         return command.contains("DKRON_")
                 && MENTION.matcher(command)
                         .results()

@@ -1,6 +1,7 @@
 package io.dkron.core.executor;
 
 import io.dkron.core.job.ContainerConfig;
+import io.dkron.core.job.JobScript;
 import io.dkron.core.job.KubernetesConfig;
 import io.dkron.core.job.SecretUse;
 import java.util.List;
@@ -13,7 +14,8 @@ public final class ContainerKeys {
     public static List<ConfigKey> all() {
         return List.of(
                 new ConfigKey("image", true, false, "The image, such as alpine:3.20 or registry.example.com/app:7."),
-                key("command", "What to run; by default the image's own command."),
+                key(JobScript.KEY, JobScript.HELP),
+                key("command", "What to run in place of a script; by default the image's own command."),
                 key("shell", "Run the command by the image's /bin/sh -c; otherwise it is split into words."),
                 key("init", "false if the program must be the container's first process; true by default."),
                 key("entrypoint", "Program and arguments before the command, in place of the image's."),
@@ -44,7 +46,10 @@ public final class ContainerKeys {
     public static List<ConfigKey> kubernetes() {
         return List.of(
                 key("image", "The image, such as alpine:3.20; required without a template."),
-                key("command", "What to run; by default the command of the template or the image."),
+                shared(JobScript.KEY),
+                key(
+                        "command",
+                        "What to run in place of a script; by default the command of the template or the image."),
                 shared("shell"),
                 key(
                         KubernetesConfig.NAMESPACE,

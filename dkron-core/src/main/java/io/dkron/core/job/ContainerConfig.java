@@ -43,6 +43,7 @@ public record ContainerConfig(
     /** All keys of {@code executor_config}. */
     public static final Set<String> KEYS = Set.of(
             "image",
+            JobScript.KEY,
             "command",
             "shell",
             "init",

@@ -43,7 +43,7 @@ final class ContainerConfigReader {
         refuseUnknownKeys(ContainerConfig.KEYS);
         Optional<ImageReference> image = ImageReference.parse(text("image"));
         expect(image.isPresent(), "image", "the name of an image, such as alpine:3.20");
-        boolean shell = GoBool.isTrue(matching("shell", BOOLEAN, "true or false"));
+        boolean shell = usesShell();
         boolean init = text("init").isEmpty() || GoBool.isTrue(matching("init", BOOLEAN, "true or false"));
         List<String> entrypoint = new ArrayList<>(words("entrypoint"));
         if (shell) {
@@ -90,7 +90,7 @@ final class ContainerConfigReader {
                     "image",
                     "the name of an image, such as alpine:3.20");
         }
-        boolean shell = GoBool.isTrue(matching("shell", BOOLEAN, "true or false"));
+        boolean shell = usesShell();
         KubernetesConfig read = new KubernetesConfig(
                 template,
                 text("image"),
@@ -104,7 +104,18 @@ final class ContainerConfigReader {
         return problems.orValue(() -> read);
     }
 
+    private boolean usesShell() {
+        return GoBool.isTrue(matching("shell", BOOLEAN, "true or false")) || config.containsKey(JobScript.KEY);
+    }
+
     private List<String> command(boolean shell) {
+        if (config.containsKey(JobScript.KEY)) {
+            // An empty script must not start the image's own command.
+            problems.unless(!text(JobScript.KEY).isEmpty(), JobScript.KEY, "is empty");
+            JobScript.problem(config).ifPresent(why -> problems.add(JobScript.KEY, why));
+            return JobScript.of(config).map(JobScript::containerCommand).stream()
+                    .toList();
+        }
         problems.unless(!shell || !text("command").isEmpty(), "command", "is required with shell");
         return shell ? List.of(ShellScript.unixLines(config.getOrDefault("command", ""))) : words("command");
     }

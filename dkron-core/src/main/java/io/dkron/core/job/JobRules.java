@@ -57,7 +57,7 @@ public final class JobRules {
 
     /**
      * Values that should be true or false, but are neither, which nodes treat as the default, mail addresses with a
-     * line break, which get no mail, and invalid file modes. Stored jobs keep them, since older versions accepted them;
+     * line break, which get no mail, invalid file modes and scripts. Stored jobs keep them, since older versions accepted them;
      * in new or changed jobs they are errors.
      */
     static List<Problem> unclear(JobDefinition job) {
@@ -69,6 +69,12 @@ public final class JobRules {
                 "has a line break or another control character in an address; separate addresses by commas");
         if (job.executor().equals("shell")) {
             truth(job.executorConfig(), "shell", false, "executor_config.", problems);
+            JobScript.problem(job.executorConfig())
+                    .ifPresent(why -> problems.add("executor_config." + JobScript.KEY, why));
+            problems.unless(
+                    JobScript.of(job.executorConfig()).isEmpty() || !ShellDoubts.isForWindows(job),
+                    "executor_config." + JobScript.KEY,
+                    JobScript.NOT_ON_WINDOWS);
         }
         job.processors().forEach((name, config) -> {
             String path = "processors." + name + ".";

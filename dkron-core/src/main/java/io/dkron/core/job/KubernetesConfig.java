@@ -36,6 +36,7 @@ public record KubernetesConfig(
     /** All keys of {@code executor_config}. */
     public static final Set<String> KEYS = Set.of(
             "image",
+            JobScript.KEY,
             "command",
             "shell",
             "env",

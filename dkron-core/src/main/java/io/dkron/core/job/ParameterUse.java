@@ -20,15 +20,6 @@ public final class ParameterUse {
     static final String BEGIN = "${param:";
     static final Pattern REFERENCE = Pattern.compile("\\$\\{param:([^{}]*)}");
 
-    /** By executor, the keys that are split into words. */
-    private static final Map<String, List<String>> COMMANDS = Map.of(
-            "shell",
-            List.of("command"),
-            ContainerConfig.EXECUTOR,
-            List.of("command"),
-            KubernetesConfig.EXECUTOR,
-            List.of("command"));
-
     private ParameterUse() {}
 
     /** The words of a command with values in place of references. The first word stays, and no value is read again. */
@@ -83,11 +74,12 @@ public final class ParameterUse {
 
     private static void checkCommand(JobDefinition job, String key, Problems problems) {
         Consumer<String> complain = why -> problems.add("executor_config." + key, why);
-        if (GoBool.isTrue(config(job, "shell"))) {
+        if (isShellCode(job)) {
             firstName(config(job, key))
-                    .ifPresent(name -> complain.accept(
-                            "must not contain " + BEGIN + name + "} with shell, which would run the value as code;"
-                                    + " write \"$" + JobParameter.variable(name) + "\""));
+                    .ifPresent(name -> complain.accept("must not contain " + BEGIN + name
+                            + (key.equals(JobScript.KEY) ? "} in a script" : "} with shell")
+                            + ", which would run the value as code;" + " write \"$" + JobParameter.variable(name)
+                            + "\""));
             return;
         }
         List<String> words = split(job, key);
@@ -139,7 +131,7 @@ public final class ParameterUse {
 
     /** Looks at the words, since quotes and backslashes can hide a reference in the line. */
     private static boolean isInCommand(JobDefinition job, JobParameter parameter) {
-        return !GoBool.isTrue(config(job, "shell"))
+        return !isShellCode(job)
                 && commandKeys(job).stream()
                         .flatMap(key -> split(job, key).stream())
                         .anyMatch(word -> word.contains(reference(parameter)));
@@ -165,7 +157,13 @@ public final class ParameterUse {
     }
 
     private static List<String> commandKeys(JobDefinition job) {
-        return COMMANDS.getOrDefault(job.executor(), List.of());
+        return JobScript.EXECUTORS.contains(job.executor())
+                ? List.of(JobScript.codeKey(job.executorConfig()))
+                : List.of();
+    }
+
+    private static boolean isShellCode(JobDefinition job) {
+        return JobScript.codeKey(job.executorConfig()).equals(JobScript.KEY) || GoBool.isTrue(config(job, "shell"));
     }
 
     private static List<String> split(JobDefinition job, String key) {

@@ -13,8 +13,7 @@ final class ShellDoubts {
     private static final String COMMAND = "executor_config.command";
     private static final String FAILS = ": runs of this job fail";
     private static final String SHEBANG = "command: its #! line has no effect";
-    private static final String SHEBANG_REMEDY =
-            ". Run the script as a file, or call its interpreter, as in bash -c '…'";
+    private static final String SHEBANG_REMEDY = ". Move it to executor_config.script";
     private static final Pattern PLAIN_SH = Pattern.compile("#!\\s*(/usr)?/bin/(env\\s+)?sh\\s*");
     private static final Pattern ASSIGNMENT = Pattern.compile("[A-Za-z_]\\w*=.*", Pattern.DOTALL);
     private static final Set<String> BUILT_INS = Set.of(
@@ -29,19 +28,16 @@ final class ShellDoubts {
         }
         Map<String, String> config = job.executorConfig();
         String command = config.getOrDefault("command", "");
-        if (command.isBlank()) {
-            doubts.add(COMMAND, "no command" + FAILS);
-        } else if (job.tags().getOrDefault(Member.OS_TAG, "").matches("windows(:.*)?")) {
+        if (JobScript.codeKey(config).equals(JobScript.KEY)
+                && !JobScript.code(config).isBlank()) {
+            strayReturn(JobScript.KEY, JobScript.code(config), doubts);
+        } else if (command.isBlank()) {
+            doubts.add("executor_config." + JobScript.KEY, "no command" + FAILS);
+        } else if (isForWindows(job)) {
             forWindows(command, config, doubts);
         } else if (GoBool.isTrue(config.getOrDefault("shell", "false"))) {
             ignoredInterpreter(command, doubts);
-            int line = ShellScript.strayReturn(command);
-            if (line > 0) {
-                doubts.add(
-                        COMMAND,
-                        "line " + line + " of the command ends with a carriage return (Windows), but others do not: a"
-                                + " shell treats it as part of the last word");
-            }
+            strayReturn("command", command, doubts);
         } else if (command.stripLeading().startsWith("#!")) {
             doubts.add(COMMAND, SHEBANG + ", and is taken for the name of a program" + FAILS + SHEBANG_REMEDY);
         } else {
@@ -49,6 +45,20 @@ final class ShellDoubts {
                     .ifPresent(split -> unshelled(split, doubts));
         }
         ShellEnv.doubts(config.getOrDefault("env", ""), text -> doubts.add("executor_config.env", text));
+    }
+
+    static boolean isForWindows(JobDefinition job) {
+        return job.tags().getOrDefault(Member.OS_TAG, "").matches("windows(:.*)?");
+    }
+
+    private static void strayReturn(String key, String code, Problems doubts) {
+        int line = ShellScript.strayReturn(code);
+        if (line > 0) {
+            doubts.add(
+                    "executor_config." + key,
+                    "line " + line + " of the " + key + " ends with a carriage return (Windows), but others do not: a"
+                            + " shell treats it as part of the last word");
+        }
     }
 
     /** A line that asks for sh without options gets what it asks for. */

@@ -30,7 +30,7 @@ public final class VariableWarnings {
         return expectedVariables(job).stream()
                 .filter(name -> name.startsWith(JobParameter.VARIABLE_PREFIX) && !declared.contains(name))
                 .limit(MAX_WARNINGS)
-                .map(name -> warning(name, "the job declares no such parameter" + JobWarning.hint(name, declared)))
+                .map(name -> warning(job, name, "the job declares no such parameter" + JobWarning.hint(name, declared)))
                 .toList();
     }
 
@@ -43,7 +43,7 @@ public final class VariableWarnings {
                 .filter(name -> !name.startsWith(JobParameter.VARIABLE_PREFIX))
                 .filter(name -> prefixes.stream().noneMatch(prefix -> belongsTo(name, prefix)))
                 .limit(MAX_WARNINGS)
-                .map(name -> warning(name, "no direct parent of the job has that name"))
+                .map(name -> warning(job, name, "no direct parent of the job has that name"))
                 .toList();
     }
 
@@ -52,8 +52,9 @@ public final class VariableWarnings {
         return variable.startsWith(resultPrefix) || variable.equals(UpstreamPrefix.STATE + parent);
     }
 
-    private static Problem warning(String variable, String reason) {
-        return new Problem("executor_config.command", "command: it reads " + variable + ", but " + reason);
+    private static Problem warning(JobDefinition job, String variable, String reason) {
+        String key = JobScript.codeKey(job.executorConfig());
+        return new Problem("executor_config." + key, key + ": it reads " + variable + ", but " + reason);
     }
 
     /**
@@ -68,7 +69,7 @@ public final class VariableWarnings {
         Set<String> read = new LinkedHashSet<>();
         Set<String> handled = new HashSet<>(SecretUse.variables(config).keySet());
         ShellEnv.parse(config.getOrDefault("env", "")).forEach(variable -> handled.add(variable.getKey()));
-        Matcher mention = MENTION.matcher(code(config.getOrDefault("command", "")));
+        Matcher mention = MENTION.matcher(code(JobScript.code(config)));
         while (mention.find()) {
             (isPlainRead(mention) ? read : handled).add(mention.group("name"));
         }

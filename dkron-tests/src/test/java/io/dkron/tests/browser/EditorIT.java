@@ -219,8 +219,7 @@ class EditorIT {
         assertThat(visitor.at("h1")).hasText("New job");
         assertThat(field("Name")).isFocused();
         visitor.page.keyboard().type("form-made");
-        field("Run in a shell").check();
-        field("Command").fill("echo made by a form; printenv WORD");
+        field("Script").fill("echo made by a form; printenv WORD");
         field("Schedule").fill("@manually");
         unfold("executor", "targets", "output");
         assertThat(field("Time zone")).hasValue("America/New_York"); // that of the browser
@@ -282,7 +281,7 @@ class EditorIT {
         field("Name").fill("form-made");
         field("Schedule").fill("0 0 3 * * *");
         assertThat(visitor.at(".summary")).isHidden();
-        assertThat(warning("executor_config.command")).containsText("no command");
+        assertThat(warning("executor_config.script")).containsText("no command");
         assertThat(field("Owner")).hasValue("somebody");
 
         jobs.manual("form-taken", "true");

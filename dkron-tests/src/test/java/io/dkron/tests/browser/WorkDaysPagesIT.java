@@ -94,7 +94,7 @@ class WorkDaysPagesIT {
     private void editor() {
         visitor.open("/ui/jobs/new");
         field("Name").fill("salaries");
-        field("Command").fill("true");
+        field("Script").fill("true");
         press("every 2 weeks");
         assertThat(visitor.at(".preview-words")).containsText("on Monday, every 2 weeks");
         press("last working day");

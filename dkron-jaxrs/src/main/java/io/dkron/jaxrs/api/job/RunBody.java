@@ -5,6 +5,7 @@ import io.dkron.core.execution.RunInputJson;
 import io.dkron.core.execution.RunVariables;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobScript;
 import io.dkron.core.job.JobWarning;
 import io.dkron.core.job.ParameterValues;
 import io.dkron.core.json.Json;
@@ -64,7 +65,7 @@ record RunBody(RunInput input, List<String> warnings) {
     private static boolean readsResults(JobDefinition job) {
         return job.parents().stream()
                 .map(parent -> RunVariables.upstreamPrefix(parent.value()))
-                .anyMatch(job.executorConfig().getOrDefault("command", "")::contains);
+                .anyMatch(JobScript.code(job.executorConfig())::contains);
     }
 
     static ApiProblem invalid(List<Problem> problems) {
