@@ -3,6 +3,7 @@ package io.dkron.core.backfill;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.problem.Validated;
+import io.dkron.core.text.UnknownNames;
 import io.dkron.core.time.Rfc3339;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -56,9 +57,7 @@ public record BackfillRequest(
     public static Validated<BackfillRequest> parse(Map<String, Object> json) {
         Problems problems = new Problems();
         JsonFields in = new JsonFields(json, FIELDS, "", problems);
-        in.unknown().stream()
-                .limit(FIELDS.size())
-                .forEach(key -> problems.add(key, "is unknown; a backfill has " + String.join(", ", FIELDS)));
+        problems.addAll(UnknownNames.problems(in.unknown(), FIELDS, "a backfill"));
         String from = bound(in, "from");
         String to = bound(in, "to");
         Optional<Only> only = Only.named(in.text("only", ""));

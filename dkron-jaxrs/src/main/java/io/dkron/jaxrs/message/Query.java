@@ -2,9 +2,11 @@ package io.dkron.jaxrs.message;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The parameters of a query string. We parse it ourselves, since Dkron's clients send raw brackets
@@ -34,6 +36,11 @@ public final class Query {
             }
         }
         return new Query(values);
+    }
+
+    /** The names of all parameters, in the order sent. */
+    public Set<String> names() {
+        return Collections.unmodifiableSet(values.keySet());
     }
 
     /** Whether the parameter is present, with or without a value. */

@@ -16,12 +16,15 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Values on their way from a request to a process or a web service, and from a process back to the API. */
 @ResourceLock(SharedServer.ONE_AT_A_TIME)
@@ -128,16 +131,37 @@ class ParametersIT {
         assertThat(api.executions("params-wrong")).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /run                  | {"parms":{}}                                         | did you mean params?
+            /run?qeue             | ''                                                   | did you mean queue?
+            ?limit=5              | ''                                                   | limit is unknown
+            /run                  | limit=5                                              | malformed
+            /backfills?dryrun     | {"from":"2026-03-01","to":"2026-03-02"}              | did you mean dry_run?
+            /backfills            | {"from":"2026-03-01","to":"2026-03-02","paralel":2}  | did you mean parallel?
+            /backfills/1/continue | {"parallel":2}                                       | parallel is unknown
+            /repairs?dry-run      | {"from":"2026-03-01","to":"2026-03-02"}              | did you mean dry_run?
+            /repairs              | {"from":"2026-03-01","to":"2026-03-02","instant":[]} | did you mean instants?
+            """)
+    void aMisspeltRequestIsRefusedAndStartsNothing(String route, String body, String error) {
+        bench.save(Api.shell("params-typo", "0 0 2 1 3 *", "true"));
+
+        Answer answer = api.post("/v1/jobs/params-typo" + route, body);
+
+        assertThat(answer.status()).as(answer.text()).isEqualTo(400);
+        assertThat(answer.text()).contains(error);
+        assertThat(api.executions("params-typo")).isEmpty();
+        assertThat(api.get("/v1/jobs/params-typo/backfills").json()).isEmpty();
+    }
+
     @Test
-    void otherBodiesAreIgnored() {
+    void whatClientsOfTheOriginalSendStartsARun() {
         bench.save(Api.shell("params-none", "@manually", "true"));
-        for (String body : new String[] {"{not json", "[1]", "a=b", "{\"name\":\"other\",\"params\":null}"}) {
-            assertThat(api.post("/v1/jobs/params-none/run", body).status())
-                    .as(body)
-                    .isEqualTo(200);
+        List<String> bodies = List.of("", "{}", "null", api.job("params-none").toString());
+        for (String body : bodies) {
+            Answer answer = api.post("/v1/jobs/params-none?pretty", body);
+            assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         }
-        assertThat(api.post("/v1/jobs/params-none/run", "--b--", "Content-Type", "multipart/form-data; boundary=b")
-                        .status())
-                .isEqualTo(200);
+        assertThat(bench.awaitEnded("params-none", bodies.size())).hasSameSizeAs(bodies);
     }
 }

@@ -272,7 +272,7 @@ class CatchUpAccessIT {
                     "POST",
                     "/v1/jobs",
                     Api.shell("everywhere", "@manually", "echo once >> " + ran).toString());
-            send(leader, admin, "POST", "/v1/jobs/everywhere/run?wait=2m", "");
+            send(leader, admin, "POST", "/v1/jobs/everywhere/run", "");
             assertThat(Files.readAllLines(ran)).hasSize(2);
         }
     }

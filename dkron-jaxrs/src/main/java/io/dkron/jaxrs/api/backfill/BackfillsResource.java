@@ -8,6 +8,7 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
+import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.situation.ChainRunExplainer;
 import io.dkron.jaxrs.access.Needs;
@@ -20,6 +21,7 @@ import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.KnownParameters;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.execution.ExecutionService;
@@ -38,6 +40,7 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,6 +115,7 @@ public class BackfillsResource {
     @POST
     @Needs(Role.RUN)
     @AcceptsDryRun
+    @KnownParameters
     public CompletionStage<Response> start(
             @Context HttpServletRequest http, @PathParam("job") String job, InputStream body) {
         Call call = Call.of(http);
@@ -137,9 +141,14 @@ public class BackfillsResource {
     @Path("{id}/continue")
     @Needs(Role.RUN)
     @AcceptsDryRun
+    @KnownParameters
     public CompletionStage<Response> resume(
-            @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("id") String id) {
+            @Context HttpServletRequest http,
+            @PathParam("job") String job,
+            @PathParam("id") String id,
+            InputStream body) {
         Call call = Call.of(http);
+        refuseFields(Bodies.read(body, MAX_BODY));
         Backfill stopped = backfills.find(job(job), id).orElseThrow(() -> notFound(job));
         BackfillRequest rest = backfills
                 .remainder(stopped)
@@ -155,6 +164,16 @@ public class BackfillsResource {
                                 rest,
                                 call.query().flag("dry_run"))
                         .thenApply(outcome -> started(call, stopped.job(), rest.chain(), outcome)));
+    }
+
+    private static void refuseFields(byte[] body) {
+        Object sent = new String(body, StandardCharsets.UTF_8).isBlank() ? Json.NULL : Json.readSent(body);
+        if (sent != Json.NULL && !Json.object(sent).isEmpty()) {
+            String field = Json.object(sent).keySet().iterator().next();
+            throw ApiProblem.fields(
+                    ProblemType.INVALID_BACKFILL,
+                    List.of(new Problem(field, "is unknown; a backfill is continued with the settings that it had")));
+        }
     }
 
     private Response started(Call call, JobName job, boolean chain, Outcome outcome) {

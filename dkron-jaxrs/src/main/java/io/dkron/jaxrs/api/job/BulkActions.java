@@ -13,6 +13,7 @@ import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problems;
+import io.dkron.core.text.UnknownNames;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
@@ -31,7 +32,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -39,6 +39,7 @@ import java.util.concurrent.CompletionStage;
 @ApplicationScoped
 public class BulkActions {
     private static final int MOST = 1000;
+    private static final List<String> FIELDS = List.of("action", "names");
 
     /** Additional time for each job, beyond the usual deadline of a change. */
     private static final Duration EACH = Duration.ofMillis(5);
@@ -66,7 +67,8 @@ public class BulkActions {
         byte[] sent = Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY));
         Request request = Headers.request(call);
         Problems problems = new Problems();
-        JsonFields in = new JsonFields(Json.object(Json.readSent(sent)), Set.of("action", "names"), "", problems);
+        JsonFields in = new JsonFields(Json.object(Json.readSent(sent)), FIELDS, "", problems);
+        problems.addAll(UnknownNames.problems(in.unknown(), FIELDS, "a bulk action"));
         String word = in.text("action", "");
         List<JobName> names = names(in);
         if (!problems.isEmpty()) {

@@ -28,6 +28,7 @@ import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.KnownParameters;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.cluster.ClusterService;
@@ -251,6 +252,7 @@ public class JobsResource {
     @POST
     @Needs(Role.RUN)
     @Path("{job}")
+    @KnownParameters({"queue", "force"})
     public CompletionStage<Response> run(
             @Context HttpServletRequest http, @PathParam("job") String job, InputStream body) {
         return runs.run(Call.of(http), job, body, "");
@@ -259,6 +261,7 @@ public class JobsResource {
     @POST
     @Needs(Role.RUN)
     @Path("{job}/run")
+    @KnownParameters({"queue", "force"})
     public CompletionStage<Response> runV4(
             @Context HttpServletRequest http, @PathParam("job") String job, InputStream body) {
         return runs.run(Call.of(http), job, body, "/run");
@@ -268,6 +271,7 @@ public class JobsResource {
     @POST
     @Needs(Role.RUN)
     @Path("bulk")
+    @KnownParameters
     public CompletionStage<Response> bulk(@Context HttpServletRequest http, InputStream body) {
         Call call = Call.of(http);
         return Failures.answered(call, bulk.perform(call, body));
@@ -286,6 +290,7 @@ public class JobsResource {
     @POST
     @Needs(Role.RUN)
     @Path("{job}/settle")
+    @KnownParameters({"retry", "execution"})
     public CompletionStage<Response> settle(@Context HttpServletRequest http, @PathParam("job") String job) {
         Call call = Call.of(http);
         return Failures.answered(call, settler.settle(call, new JobName(job)));

@@ -58,6 +58,7 @@ public class ManualRuns {
         Headers.Wait wait = Headers.wait(call, settings.duration(Setting.RUN_WAIT));
         RunBody sent = RunBody.read(
                 Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY)),
+                name,
                 jobs.find(name).map(found -> found.job().definition()));
         RunInput input = withRecordedUnit(name, sent.input());
         Request request = Headers.request(call);

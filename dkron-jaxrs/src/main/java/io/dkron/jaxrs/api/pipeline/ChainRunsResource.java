@@ -24,6 +24,7 @@ import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.KnownParameters;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.execution.ExecutionService;
@@ -169,6 +170,7 @@ public class ChainRunsResource {
     @Path("{id}/resume")
     @Needs(Role.RUN)
     @AcceptsDryRun
+    @KnownParameters
     public CompletionStage<Response> resume(
             @Context HttpServletRequest http, @PathParam("id") String id, InputStream body) {
         Call call = Call.of(http);
@@ -228,6 +230,7 @@ public class ChainRunsResource {
     @POST
     @Path("{id}/steps/{job}/mark")
     @Needs(Role.RUN)
+    @KnownParameters
     public CompletionStage<Response> mark(
             @Context HttpServletRequest http,
             @PathParam("id") String id,

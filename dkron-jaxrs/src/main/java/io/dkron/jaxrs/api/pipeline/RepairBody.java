@@ -3,6 +3,7 @@ package io.dkron.jaxrs.api.pipeline;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.problem.Problems;
+import io.dkron.core.text.UnknownNames;
 import io.dkron.core.time.Rfc3339;
 import io.dkron.core.verdict.VerdictState;
 import io.dkron.jaxrs.problem.ApiProblem;
@@ -29,9 +30,7 @@ record RepairBody(InstantRange range, Set<Instant> only, Set<VerdictState> inclu
     static RepairBody parse(byte[] body) {
         Problems problems = new Problems();
         JsonFields in = new JsonFields(Json.object(Json.readSent(body)), FIELDS, "", problems);
-        in.unknown().stream()
-                .findFirst()
-                .ifPresent(name -> problems.add(name, "is unknown; a repair has " + String.join(", ", FIELDS)));
+        problems.addAll(UnknownNames.problems(in.unknown(), FIELDS, "a repair"));
         InstantRange range = new InstantRange(Optional.of(in.text("from", "")), Optional.of(in.text("to", "")));
         range.check(problems::add);
         List<Optional<Instant>> only = in.list("instants").stream()

@@ -25,6 +25,7 @@ import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.FeatureCheck;
+import io.dkron.jaxrs.problem.KnownParameters;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.job.JobService;
@@ -78,6 +79,7 @@ public class RepairsResource {
     @POST
     @Needs(Role.RUN)
     @AcceptsDryRun
+    @KnownParameters
     public CompletionStage<Response> repair(
             @Context HttpServletRequest http, @PathParam("job") String name, InputStream body) {
         Call call = Call.of(http);

@@ -4,15 +4,16 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.problem.Problems;
+import io.dkron.core.text.UnknownNames;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.ProblemType;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** The optional body of a request to resume a chain run. Stateless. */
 final class ResumeBody {
-    private static final Set<String> FIELDS = Set.of("from");
+    private static final List<String> FIELDS = List.of("from");
 
     private ResumeBody() {}
 
@@ -28,7 +29,7 @@ final class ResumeBody {
         }
         Problems problems = new Problems();
         JsonFields in = new JsonFields(Json.object(sent), FIELDS, "", problems);
-        in.unknown().stream().findFirst().ifPresent(name -> problems.add(name, "is unknown; a resume has only from"));
+        problems.addAll(UnknownNames.problems(in.unknown(), FIELDS, "a resume"));
         Optional<String> from = in.raw("from").map(value -> value instanceof String text ? text : "");
         problems.unless(from.filter(String::isEmpty).isEmpty(), "from", "must be the name of a job");
         if (!problems.isEmpty()) {

@@ -22,6 +22,7 @@ import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.KnownParameters;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemAnswers;
 import io.dkron.jaxrs.problem.ProblemType;
@@ -150,6 +151,7 @@ public class QueueResource {
     @POST
     @Path("{id}/start")
     @Needs(Role.EDIT)
+    @KnownParameters
     public CompletionStage<Response> start(@Context HttpServletRequest http, @PathParam("id") String id) {
         Call call = Call.of(http);
         JobName job = visibleJob(call, id);

@@ -14,6 +14,7 @@ import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.KnownParameters;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.task.TaskService;
@@ -46,6 +47,7 @@ public class TaskChangesResource {
 
     @POST
     @Needs(Role.RUN)
+    @KnownParameters
     public CompletionStage<Response> start(
             @Context HttpServletRequest http, @PathParam("job") String job, InputStream body) {
         Call call = Call.of(http);

@@ -28,6 +28,7 @@ import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.KnownParameters;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.execution.ExecutionService;
@@ -170,6 +171,7 @@ public class TasksResource {
     @Path("{key}")
     @Needs(Role.RUN)
     @OpenToOwnWorkers
+    @KnownParameters("replace")
     public CompletionStage<Response> put(
             @Context HttpServletRequest http,
             @PathParam("job") String job,
@@ -202,6 +204,7 @@ public class TasksResource {
     @POST
     @Needs(Role.RUN)
     @OpenToOwnWorkers
+    @KnownParameters("replace")
     public CompletionStage<Response> add(
             @Context HttpServletRequest http, @PathParam("job") String job, InputStream body) {
         Call call = Call.of(http);
@@ -247,6 +250,7 @@ public class TasksResource {
     @Path("{key}/retry")
     @Needs(Role.RUN)
     @OpenToOwnWorkers
+    @KnownParameters
     public CompletionStage<Response> retry(
             @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("key") String key) {
         Call call = Call.of(http);
@@ -259,6 +263,7 @@ public class TasksResource {
     @Path("{key}/run")
     @Needs(Role.RUN)
     @OpenToOwnWorkers
+    @KnownParameters
     public CompletionStage<Response> run(
             @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("key") String key) {
         Call call = Call.of(http);

@@ -366,7 +366,7 @@ paths:
         - $ref: '#/components/parameters/DkronKeyRetention'
       requestBody:
         required: false
-        description: any other body or field is ignored, with a Warning header
+        description: an unknown field is refused; the fields of the job itself are ignored
         content: {application/json: {schema: {$ref: '#/components/schemas/RunRequest'}}}
       responses:
         '200':

@@ -33,7 +33,9 @@ import io.dkron.jaxrs.access.Everybody;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.api.Api;
 import io.dkron.jaxrs.message.Rendered;
+import io.dkron.jaxrs.problem.KnownParameters;
 import jakarta.ws.rs.HttpMethod;
+import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
@@ -73,6 +75,39 @@ class OpenApiTest {
                                         .getOrDefault("x-role", "none")
                                         .toString())));
         assertThat(described).isEqualTo(served());
+    }
+
+    /** A documented parameter that the annotation lacks would be refused. */
+    @Test
+    void routesThatRefuseUnknownParametersKnowTheDocumentedOnes() throws Exception {
+        for (Class<?> resource : resources()) {
+            for (Method method : resource.getDeclaredMethods()) {
+                if (method.isAnnotationPresent(KnownParameters.class)) {
+                    String path = path(resource.getAnnotation(Path.class), method.getAnnotation(Path.class));
+                    assertThat(queryParameters(path, method.isAnnotationPresent(PUT.class) ? "put" : "post"))
+                            .as(path)
+                            .filteredOn(name -> !name.equals("dry_run"))
+                            .containsExactlyInAnyOrder(
+                                    method.getAnnotation(KnownParameters.class).value());
+                }
+            }
+        }
+    }
+
+    private static List<String> queryParameters(String path, String method) {
+        Map<String, Object> shared =
+                Json.object(Json.object(DOCUMENT.get("components")).get("parameters"));
+        Map<String, Object> operation = Json.object(
+                Json.object(Json.object(DOCUMENT.get("paths")).get(path)).get(method));
+        return ((List<?>) operation.get("parameters"))
+                .stream()
+                        .map(Json::object)
+                        .map(parameter -> parameter.get("$ref") instanceof String reference
+                                ? Json.object(shared.get(reference.substring(reference.lastIndexOf('/') + 1)))
+                                : parameter)
+                        .filter(parameter -> "query".equals(parameter.get("in")))
+                        .map(parameter -> parameter.get("name").toString())
+                        .toList();
     }
 
     @Test
