@@ -8,6 +8,7 @@ import io.dkron.worker.JobRegistry;
 import io.dkron.worker.PayloadConverter;
 import io.dkron.worker.TaskTransactions;
 import io.dkron.worker.internal.LazyConverter;
+import io.dkron.worker.internal.OutboxMode;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -34,6 +35,7 @@ import javax.sql.DataSource;
 class TaskBeans {
     private static final System.Logger LOG = System.getLogger(TaskBeans.class.getName());
     private static final String REACTIVE_SQL = "io.vertx.sqlclient.Pool"; // Hibernate Reactive has it too
+    private static final String DATA_SOURCE_SETTING = "dkron.outbox-data-source";
     private static final String DEFAULT_DATA_SOURCE = "java:comp/DefaultDataSource";
 
     private PayloadConverter converter;
@@ -68,8 +70,12 @@ class TaskBeans {
         if (!transactions.isUnsatisfied()) {
             builder.transactions(transactions.get());
         }
-        if (Environment.hasOutbox()) {
-            builder.outbox(dataSource());
+        if (Environment.isEnabled()) {
+            switch (Environment.outboxMode()) {
+                case REQUIRED -> builder.outbox(dataSource());
+                case IF_PRESENT -> dataSourceIfPresent().ifPresent(builder::outboxIfPresent);
+                case BEST_EFFORT -> builder.bestEffort();
+            }
         }
         DkronTasks tasks = builder.build();
         created = Optional.of(tasks);
@@ -86,10 +92,23 @@ class TaskBeans {
         return Environment.runsWorker() ? DkronTasks.builder(worker, jobs) : DkronTasks.builder(worker);
     }
 
+    /** An application need not have a default data source, but one that it names must exist. */
+    private Optional<DataSource> dataSourceIfPresent() {
+        try {
+            return Optional.of(dataSource());
+        } catch (RuntimeException e) { // Quarkus throws its own exception for a data source without a URL
+            if (Environment.setting(DATA_SOURCE_SETTING).isPresent()) {
+                throw e;
+            }
+            LOG.log(Level.DEBUG, "there is no outbox, so tasks cannot be changed in transactions", e);
+            return Optional.empty();
+        }
+    }
+
     /** Quarkus has data sources as beans, and Jakarta EE in JNDI. */
     @SuppressWarnings("BanJNDI") // the name is one of the application's own settings
     private DataSource dataSource() {
-        Optional<String> name = Environment.setting("dkron.outbox-data-source");
+        Optional<String> name = Environment.setting(DATA_SOURCE_SETTING);
         Instance<DataSource> bean =
                 dataSources.select(name.<Annotation>map(NamedLiteral::of).orElse(Default.Literal.INSTANCE));
         try {
@@ -103,15 +122,22 @@ class TaskBeans {
     }
 
     /** The outbox sends what an earlier process left, even if nothing has needed it yet. It guards tasks, so it precedes the worker. */
-    void start(@Observes @Priority(Integer.MAX_VALUE - 1) Startup event, Instance<DkronTasks> tasks) {
+    void start(
+            @Observes @Priority(Integer.MAX_VALUE - 1) Startup event,
+            Instance<DkronTasks> tasks,
+            Instance<DkronWorker.Builder> custom) {
         if (Environment.isEnabled() && Environment.hasClass(REACTIVE_SQL)) {
             LOG.log(
                     Level.WARNING,
                     "tasks do not join reactive transactions: a call of DkronTasks blocks, and its change stands even"
                             + " after a rollback; make it after the commit, on a thread that may block");
         }
-        if (Environment.hasOutbox()) {
-            tasks.get();
+        boolean configured = Environment.setting("dkron.app").isPresent() || !custom.isUnsatisfied();
+        if (configured
+                && Environment.isEnabled()
+                && Environment.outboxMode() != OutboxMode.BEST_EFFORT
+                && tasks.isResolvable()) {
+            tasks.get().checkOutbox();
         }
     }
 

@@ -91,7 +91,7 @@ public class DkronAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "io.micrometer.core.instrument.binder.MeterBinder")
-    @ConditionalOnProperty(name = "dkron.outbox")
+    @ConditionalOnProperty(name = "dkron.outbox", matchIfMissing = true)
     static class OutboxMetrics {
         @Bean
         MeterBinder dkronOutboxMetrics(WorkerLifecycle worker) {

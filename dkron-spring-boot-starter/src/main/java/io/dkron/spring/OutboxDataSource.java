@@ -10,7 +10,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Gives the outbox the connection of the thread's transaction. Loaded only if the outbox is enabled. */
+/** Gives the outbox the connection of the thread's transaction. Loaded only if the application has {@code spring-jdbc}. */
 final class OutboxDataSource {
     /** The packages of resource holders that only take part in the transaction of a connection. */
     private static final List<String> DEPENDENT_HOLDERS =

@@ -1,6 +1,7 @@
 package io.dkron.spring;
 
 import io.dkron.worker.OnLost;
+import io.dkron.worker.internal.OutboxMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,8 +34,9 @@ final class SpringSettings {
         return isEnabled() && !binder.bind("dkron.schedule-only", Boolean.class).orElse(false);
     }
 
-    boolean hasOutbox() {
-        return binder.bind("dkron.outbox", Boolean.class).orElse(false);
+    OutboxMode outboxMode() {
+        return OutboxMode.of(
+                binder.bind("dkron.outbox", Boolean.class).map(Optional::of).orElse(Optional.empty()));
     }
 
     boolean adoptsScheduled() {

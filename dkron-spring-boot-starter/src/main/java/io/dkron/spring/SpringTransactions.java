@@ -37,7 +37,8 @@ final class SpringTransactions implements OutboxTransactions {
         }
     }
 
-    private static boolean isActive() {
+    @Override
+    public boolean isActive() {
         return TransactionSynchronizationManager.isSynchronizationActive()
                 && TransactionSynchronizationManager.isActualTransactionActive();
     }
@@ -110,7 +111,7 @@ final class SpringTransactions implements OutboxTransactions {
      *
      * @param reusable taking a second connection from the pool while each thread holds its first could exhaust the pool
      */
-    private static void storeInCallback(OutboxInsert insert, boolean reusable, Callback callback) throws SQLException {
+    private void storeInCallback(OutboxInsert insert, boolean reusable, Callback callback) throws SQLException {
         OutboxInsert unbound = insert.through(OutboxDataSource.unbound(insert.database()));
         if (!isActive()
                 || PendingActions.find().filter(PendingActions::isCommitted).isPresent()) {

@@ -5,14 +5,18 @@ import io.dkron.worker.DkronWorker;
 import io.dkron.worker.JobRegistry;
 import io.dkron.worker.PayloadConverter;
 import io.dkron.worker.internal.LazyConverter;
+import io.dkron.worker.internal.OutboxMode;
 import java.util.List;
 import java.util.Optional;
+import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /** Makes the converter and the {@link DkronTasks} from the beans and libraries that the application has. */
 final class TaskBeans {
+    private static final String DATA_SOURCE = "dkron.outbox-data-source";
+    private static final String SPRING_JDBC = "org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy";
     private static final List<String> MAPPERS = List.of(
             "tools.jackson.databind.json.JsonMapper",
             "com.fasterxml.jackson.databind.ObjectMapper",
@@ -44,16 +48,39 @@ final class TaskBeans {
             transactions.warnIfReactive();
             tasks.transactions(transactions);
         }
-        if (settings.isEnabled() && settings.hasOutbox()) {
-            if (!hasClass("org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy")) {
-                throw new IllegalStateException("dkron.outbox needs a database; add spring-boot-starter-jdbc");
-            }
-            tasks.outbox(OutboxDataSource.of(beans, settings.get("dkron.outbox-data-source")));
-            if (hasClass("org.springframework.transaction.TransactionExecutionListener")) {
-                TransactionObserver.install(beans);
-            }
+        if (settings.outboxMode() == OutboxMode.BEST_EFFORT) {
+            tasks.bestEffort();
+        } else if (usesDatabase(beans, settings)) {
+            addOutbox(tasks, beans, settings);
         }
         return tasks.build();
+    }
+
+    /** Whether the settings ask for the outbox, or leave that open and the application has a data source for it. */
+    static boolean usesDatabase(BeanFactory beans, SpringSettings settings) {
+        if (!settings.isEnabled() || settings.outboxMode() == OutboxMode.BEST_EFFORT) {
+            return false;
+        }
+        return settings.outboxMode() == OutboxMode.REQUIRED
+                || settings.get(DATA_SOURCE).isPresent()
+                || (hasClass(SPRING_JDBC)
+                        && beans.getBeanProvider(DataSource.class).getIfUnique() != null);
+    }
+
+    private static void addOutbox(
+            DkronTasks.Builder tasks, ConfigurableListableBeanFactory beans, SpringSettings settings) {
+        if (!hasClass(SPRING_JDBC)) {
+            throw new IllegalStateException("dkron.outbox needs a database; add spring-boot-starter-jdbc");
+        }
+        DataSource database = OutboxDataSource.of(beans, settings.get(DATA_SOURCE));
+        if (settings.outboxMode() == OutboxMode.REQUIRED) {
+            tasks.outbox(database);
+        } else {
+            tasks.outboxIfPresent(database);
+        }
+        if (hasClass("org.springframework.transaction.TransactionExecutionListener")) {
+            TransactionObserver.install(beans);
+        }
     }
 
     private static DkronTasks.Builder builder(BeanFactory beans, SpringSettings settings, JobRegistry jobs) {

@@ -45,15 +45,17 @@ final class WorkerLifecycle implements SmartLifecycle, SmartApplicationListener 
         DkronWorker.Builder custom =
                 context.getBeanProvider(DkronWorker.Builder.class).getIfAvailable();
         // An application whose last job was removed still registers, so that this job is retired.
-        boolean needed =
-                !jobs.declarations().isEmpty() || settings.get("dkron.app").isPresent() || custom != null;
+        boolean configured = settings.get("dkron.app").isPresent() || custom != null;
+        boolean needed = configured || !jobs.declarations().isEmpty();
         if (needed && settings.runsWorker()) {
             builder = Optional.of(
                     custom == null ? DkronWorker.fromSettings(settings::get) : custom.localIfSet(settings::get));
         }
-        if (settings.isEnabled() && settings.hasOutbox()) {
+        if (configured && TaskBeans.usesDatabase(context, settings)) {
             // It sends what an earlier process left and guards the worker's tasks, even if nothing has needed it yet.
-            tasks = Optional.of(context.getBean(DkronTasks.class));
+            tasks = Optional.ofNullable(
+                    context.getBeanProvider(DkronTasks.class).getIfUnique());
+            tasks.ifPresent(DkronTasks::checkOutbox);
         }
         if (ready) { // a stopped context is started again
             startWorker();

@@ -61,7 +61,7 @@ class PropertyDefaultsTest {
                 DkronWorker.fromSettings(settings::get),
                 settings.isEnabled(),
                 settings.runsWorker(),
-                settings.hasOutbox(),
+                settings.outboxMode(),
                 settings.adoptsScheduled(),
                 settings.readyTimeout(),
                 settings.keptLocal());

@@ -4,6 +4,7 @@ import io.dkron.client.DkronException;
 import io.dkron.client.Task;
 import io.dkron.client.TaskRequest;
 import io.dkron.worker.internal.LazyConverter;
+import io.dkron.worker.internal.OutboxTransactions;
 import io.dkron.worker.internal.TaskApi;
 import io.dkron.worker.internal.TaskChange;
 import io.dkron.worker.internal.WorkerLink;
@@ -22,9 +23,9 @@ import javax.sql.DataSource;
  * Schedules, cancels and finds the tasks of an application's jobs. Thread-safe; create one and share it. With Spring and CDI,
  * inject it. A {@code name} is that of a job without the application's, as in {@link DkronTask#name}.
  *
- * <p>Outside a transaction, a change is sent at once and repeated for up to 30 s; then it throws {@link DkronException}. Inside
- * one, it is sent after the commit, and a failure is logged as an error. With an {@linkplain Builder#outbox outbox}, it is stored
- * in either case, and sent until a server takes it.
+ * <p>With an {@linkplain Builder#outbox outbox}, a change is stored, and sent until a server takes it. Without one, it is sent at
+ * once and repeated for up to 30 s; then it throws {@link DkronException}. Inside a transaction, a change without an outbox throws
+ * {@link IllegalStateException}, unless {@linkplain Builder#bestEffort best effort} was chosen.
  *
  * <p>An invalid name, key or payload throws {@link IllegalArgumentException} at once.
  */
@@ -43,8 +44,9 @@ public final class DkronTasks implements AutoCloseable {
         converter = builder.converter;
         declarations = builder.declarations;
         local = servers.isEmpty();
-        outbox = servers.flatMap(
-                api -> builder.dataSource.map(database -> new Outbox(new OutboxTable(api.app()), database, api)));
+        outbox = servers.flatMap(api -> builder.dataSource.map(
+                database -> new Outbox(new OutboxTable(api.app()), database, api, builder.outboxRequired)));
+        boolean bestEffort = local || builder.bestEffort;
         if (servers.isPresent()) {
             sender = new TaskSender(() -> Optional.of(servers.get()), link);
         } else if (builder.settings.isPresent() && link.isPresent()) {
@@ -52,7 +54,7 @@ public final class DkronTasks implements AutoCloseable {
         } else {
             sender = new TaskSender(() -> Optional.of(testWorker(link)), Optional.empty());
         }
-        changes = change -> submit(change, transactions);
+        changes = change -> submit(change, transactions, bestEffort);
     }
 
     private DkronTasks(DkronTasks original, Consumer<TaskChange> changes) {
@@ -164,7 +166,17 @@ public final class DkronTasks implements AutoCloseable {
      * @return empty without an outbox
      */
     public Optional<Duration> outboxAge() {
-        return outbox.map(Outbox::age);
+        return outbox.filter(Outbox::isInUse).map(Outbox::age);
+    }
+
+    /**
+     * Looks for the outbox's table. Call it at the application's start, after its migrations and before its worker starts; the
+     * libraries for Spring and CDI do. It does nothing without an outbox, and only warns if the database does not respond.
+     *
+     * @throws IllegalStateException if the table of {@link Builder#outbox} is missing
+     */
+    public void checkOutbox() {
+        outbox.ifPresent(Outbox::check);
     }
 
     /** Waits up to 5 s for changes that are still to be sent, and stops the outbox's thread. Close the worker first. */
@@ -174,13 +186,25 @@ public final class DkronTasks implements AutoCloseable {
         sender.close();
     }
 
-    private void submit(TaskChange change, TaskTransactions transactions) {
+    private void submit(TaskChange change, TaskTransactions transactions, boolean bestEffort) {
         sender.checkUsable();
-        if (outbox.isPresent()) {
+        if (outbox.isPresent() && (outbox.get().isInUse() || isActive(transactions))) {
             outbox.get().add(change, transactions);
+        } else if (!bestEffort && isActive(transactions)) {
+            throw new IllegalStateException(
+                    "a task that is changed in a transaction needs the outbox, but no data source was found"
+                            + " for it (" + change + "); provide one, with Spring also spring-jdbc, or name it in"
+                            + " dkron.outbox-data-source. To accept that a crash or an outage can lose tasks, set dkron.outbox=false"
+                            + " or call DkronTasks.Builder.bestEffort()");
         } else if (!transactions.afterCommit(new SendAfterCommit(sender, change))) {
             sender.send(change);
         }
+    }
+
+    private static boolean isActive(TaskTransactions transactions) {
+        return transactions instanceof OutboxTransactions framework
+                ? framework.isActive()
+                : transactions.afterCommit(() -> {});
     }
 
     private static String checkedName(String name) {
@@ -235,6 +259,8 @@ public final class DkronTasks implements AutoCloseable {
         private PayloadConverter converter;
         private TaskTransactions transactions = action -> false;
         private Optional<DataSource> dataSource = Optional.empty();
+        private boolean outboxRequired;
+        private boolean bestEffort;
 
         private Builder(Optional<DkronWorker.Builder> settings, Optional<JobRegistry> jobs) {
             this.settings = settings;
@@ -256,7 +282,7 @@ public final class DkronTasks implements AutoCloseable {
             return this;
         }
 
-        /** Lets changes wait for the commit of their thread's transaction. */
+        /** Lets changes join their thread's transaction. That needs an {@link #outbox}, or else {@link #bestEffort}. */
         public Builder transactions(TaskTransactions manager) {
             transactions = Objects.requireNonNull(manager, "manager");
             return this;
@@ -270,6 +296,26 @@ public final class DkronTasks implements AutoCloseable {
          */
         public Builder outbox(DataSource database) {
             dataSource = Optional.of(database);
+            outboxRequired = true;
+            return this;
+        }
+
+        /**
+         * Like {@link #outbox}, for a database that may lack the table. Until {@link DkronTasks#checkOutbox} has found it or a row has
+         * been written, only changes inside a transaction use the outbox, and they throw if the table is missing.
+         */
+        public Builder outboxIfPresent(DataSource database) {
+            dataSource = Optional.of(database);
+            outboxRequired = false;
+            return this;
+        }
+
+        /**
+         * Allows changes inside a transaction without an outbox. They are sent after the commit, so a crash or an outage at that
+         * moment loses them, and a failure is only logged.
+         */
+        public Builder bestEffort() {
+            bestEffort = true;
             return this;
         }
 
@@ -278,7 +324,7 @@ public final class DkronTasks implements AutoCloseable {
             DkronTasks tasks = new DkronTasks(this);
             tasks.outbox.ifPresent(outbox -> {
                 outbox.start();
-                jobs.ifPresent(registry -> registry.guardTasks(outbox.gate()));
+                jobs.ifPresent(registry -> registry.guardTasks(outbox::gate));
             });
             return tasks;
         }

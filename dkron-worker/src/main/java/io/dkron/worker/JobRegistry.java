@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -29,7 +30,7 @@ public final class JobRegistry {
     private final Map<String, Limit> limits = new HashMap<>();
     private final WorkerLink link = new WorkerLink();
     private final PayloadConverter converter;
-    private volatile Optional<OutboxGate> gate = Optional.empty();
+    private volatile Supplier<Optional<OutboxGate>> gate = Optional::empty;
 
     /** Payloads of tasks are converted by the {@linkplain PayloadConverter#detect JSON library on the class path}. */
     public JobRegistry() {
@@ -45,13 +46,13 @@ public final class JobRegistry {
         return converter;
     }
 
-    void guardTasks(OutboxGate outbox) {
-        gate = Optional.of(outbox);
+    void guardTasks(Supplier<Optional<OutboxGate>> outbox) {
+        gate = outbox;
     }
 
     /** Empty without an outbox. */
     Optional<OutboxGate> gate() {
-        return gate;
+        return gate.get();
     }
 
     /** For the test kit; not for applications. */

@@ -15,7 +15,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
-/** Stores changes of tasks in the application's transactions, and has a thread that sends them. Thread-safe. */
+/**
+ * Stores changes of tasks in the application's transactions, and has a thread that sends them. Thread-safe.
+ *
+ * <p>A required outbox is in use from the start. An optional one comes into use when {@link #check} finds its table, or when a
+ * row has been written. Until then it has no thread, so an application without the table is not affected.
+ */
 final class Outbox implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(DkronTasks.class.getName());
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -26,28 +31,82 @@ final class Outbox implements AutoCloseable {
     private final OutboxTable table;
     private final DataSource dataSource;
     private final HttpTaskApi api;
+    private final boolean required;
     private final Semaphore wakeUps = new Semaphore(0);
     private final Thread relay = new Thread(this::relay, "dkron-tasks-outbox");
     private final Set<Long> roomChecked = new HashSet<>(); // for the relay's thread
+    private volatile State state = State.UNUSED;
     private volatile boolean closed;
     private volatile Optional<Oldest> oldest = Optional.empty();
     private long nextWarningNanos = System.nanoTime();
 
+    private enum State {
+        UNUSED,
+        /** The database has not responded yet, so it may hold rows of an earlier process. */
+        UNCERTAIN,
+        IN_USE
+    }
+
     private record Oldest(long id, Instant since) {}
 
-    Outbox(OutboxTable table, DataSource dataSource, HttpTaskApi api) {
+    Outbox(OutboxTable table, DataSource dataSource, HttpTaskApi api, boolean required) {
         this.table = table;
         this.dataSource = dataSource;
         this.api = api;
+        this.required = required;
     }
 
     void start() {
-        relay.setDaemon(true);
-        relay.start();
+        if (required) {
+            enter(State.IN_USE);
+        }
     }
 
-    OutboxGate gate() {
-        return new OutboxGate(table, dataSource, api, wakeUps::release);
+    /** @throws IllegalStateException if the outbox is required and its table is missing */
+    void check() {
+        OutboxProbe probe = OutboxProbe.of(dataSource);
+        if (probe instanceof OutboxProbe.Missing missing) {
+            if (required) {
+                throw new IllegalStateException(
+                        "the outbox cannot be read: " + missing.cause().getMessage() + "; " + OutboxTable.REMEDY,
+                        missing.cause());
+            }
+            LOG.log(Level.DEBUG, "there is no outbox, so tasks cannot be changed in transactions", missing.cause());
+            enter(State.UNUSED);
+        } else if (probe instanceof OutboxProbe.Unreachable unreachable) {
+            warn("tasks wait until their outbox can be looked up: "
+                    + unreachable.cause().getMessage());
+            enter(State.UNCERTAIN);
+        } else {
+            enter(State.IN_USE);
+        }
+    }
+
+    /** An outbox that is in use stays so, since it may hold rows. */
+    private void enter(State next) {
+        if (isInUse()) {
+            return;
+        }
+        synchronized (this) {
+            if (!isInUse()) {
+                state = next;
+            }
+            if (state != State.UNUSED && relay.getState() == Thread.State.NEW) {
+                relay.setDaemon(true);
+                relay.start();
+            }
+        }
+    }
+
+    boolean isInUse() {
+        return state == State.IN_USE;
+    }
+
+    /** Empty while no row can cancel or replace a task. */
+    Optional<OutboxGate> gate() {
+        return state == State.UNUSED
+                ? Optional.empty()
+                : Optional.of(new OutboxGate(table, dataSource, api, wakeUps::release));
     }
 
     Duration age() {
@@ -62,7 +121,7 @@ final class Outbox implements AutoCloseable {
     void add(TaskChange change, TaskTransactions transactions) {
         Instant now = Instant.now();
         OutboxInsert insert = new OutboxInsert(
-                change, dataSource, connection -> table.insert(connection, change, now), new WakeUp(wakeUps));
+                change, dataSource, connection -> insert(connection, change, now), new WakeUp(wakeUps));
         try {
             if (transactions instanceof OutboxTransactions framework) {
                 framework.store(insert);
@@ -77,10 +136,15 @@ final class Outbox implements AutoCloseable {
     /** The caller commits, and the next poll finds the row. */
     void add(TaskChange change, Connection connection) {
         try {
-            table.insert(connection, change, Instant.now());
+            insert(connection, change, Instant.now());
         } catch (SQLException e) {
             throw notStored(change, e);
         }
+    }
+
+    private void insert(Connection connection, TaskChange change, Instant now) throws SQLException {
+        table.insert(connection, change, now);
+        enter(State.IN_USE);
     }
 
     private static IllegalStateException notStored(TaskChange change, SQLException cause) {
@@ -108,7 +172,10 @@ final class Outbox implements AutoCloseable {
                     wakeUps.drainPermits();
                 }
                 last = closed;
-                if (!sendAll() && !last) {
+                if (state == State.UNCERTAIN) {
+                    check();
+                }
+                if (isInUse() && !sendAll() && !last) {
                     Thread.sleep(PAUSE_AFTER_PROBLEM.toMillis()); // or each commit would repeat the failing request
                 }
             }
@@ -121,10 +188,10 @@ final class Outbox implements AutoCloseable {
     private boolean sendAll() {
         try {
             Optional<String> problem = OutboxTable.withConnection(dataSource, this::pass);
-            problem.ifPresent(this::warn);
+            problem.ifPresent(this::warnOfWaitingRows);
             return problem.isEmpty();
         } catch (SQLException | RuntimeException | OutOfMemoryError e) { // the thread must outlast all of these
-            warn(e.toString());
+            warnOfWaitingRows(e.toString());
             return false;
         }
     }
@@ -146,10 +213,14 @@ final class Outbox implements AutoCloseable {
                         .orElseGet(() -> new Oldest(row.id(), row.written().orElseGet(Instant::now))));
     }
 
-    private void warn(String problem) {
+    private void warnOfWaitingRows(String problem) {
+        warn("task changes wait in dkron_outbox: " + problem);
+    }
+
+    private synchronized void warn(String message) {
         if (System.nanoTime() - nextWarningNanos >= 0) {
             nextWarningNanos = System.nanoTime() + WARNING_INTERVAL.toNanos();
-            LOG.log(Level.WARNING, "task changes wait in dkron_outbox: " + problem);
+            LOG.log(Level.WARNING, message);
         }
     }
 

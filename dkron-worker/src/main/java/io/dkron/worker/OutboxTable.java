@@ -17,6 +17,10 @@ import javax.sql.DataSource;
 
 /** The rows of one application in the table {@code dkron_outbox}, in standard SQL. The caller commits. */
 record OutboxTable(String app) {
+    static final String REMEDY =
+            "create the table dkron_outbox with the definition in io/dkron/worker/outbox/ of the jar"
+                    + " dkron-worker, or accept that a crash or an outage can lose tasks with dkron.outbox=false";
+
     private static final int PAGE = 100;
     private static final int MAX_REFUSAL = 1_000;
     private static final int TIMEOUT_SECONDS = 10;
@@ -62,7 +66,15 @@ record OutboxTable(String app) {
             insert.setString(3, change.key());
             insert.setString(4, OutboxRow.request(change, now));
             insert.executeUpdate();
+        } catch (SQLException e) {
+            throw isSchemaError(e) ? new SQLException(e.getMessage() + "; " + REMEDY, e.getSQLState(), e) : e;
         }
+    }
+
+    /** Class 42 of the SQL standard has unknown tables and missing rights; SQL Server has a code of its own. */
+    private static boolean isSchemaError(SQLException e) {
+        String state = String.valueOf(e.getSQLState());
+        return state.startsWith("42") || state.equals("S0002");
     }
 
     /** The highest id of the rows to be sent; 0 if there are none. */

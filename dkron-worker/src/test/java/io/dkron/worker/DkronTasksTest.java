@@ -49,11 +49,27 @@ class DkronTasksTest {
     }
 
     @Test
+    void aChangeInATransactionIsRefusedWithoutAnOutbox() {
+        List<Runnable> afterCommit = new ArrayList<>();
+        DkronTasks tasks =
+                DkronTasks.builder(settings).transactions(afterCommit::add).build();
+
+        assertThatExceptionOfType(IllegalStateException.class)
+                .isThrownBy(() -> tasks.schedule("remind", "a", null))
+                .withMessageContainingAll("needs the outbox", "bestEffort()");
+
+        afterCommit.forEach(Runnable::run);
+        assertThat(dkron.taskChanges()).isEmpty();
+    }
+
+    @Test
     void aRefusalIsThrownOutsideATransactionAndLoggedAfterACommit() {
         dkron.refuseTasks(call -> call.endsWith("/a") ? "429 task-limit" : "");
         List<Runnable> afterCommit = new ArrayList<>();
-        DkronTasks inTransaction =
-                DkronTasks.builder(settings).transactions(afterCommit::add).build();
+        DkronTasks inTransaction = DkronTasks.builder(settings)
+                .transactions(afterCommit::add)
+                .bestEffort()
+                .build();
 
         assertThatExceptionOfType(DkronException.class)
                 .isThrownBy(() -> DkronTasks.builder(settings).build().schedule("remind", "a", null))

@@ -1,5 +1,6 @@
 package io.dkron.cdi.internal;
 
+import io.dkron.worker.internal.OutboxMode;
 import java.util.Optional;
 import org.eclipse.microprofile.config.ConfigProvider;
 
@@ -22,8 +23,8 @@ public final class Environment {
         return isEnabled() && !flag("dkron.schedule-only", false);
     }
 
-    public static boolean hasOutbox() {
-        return isEnabled() && flag("dkron.outbox", false);
+    public static OutboxMode outboxMode() {
+        return OutboxMode.of(ConfigProvider.getConfig().getOptionalValue("dkron.outbox", Boolean.class));
     }
 
     private static boolean flag(String key, boolean fallback) {

@@ -53,6 +53,12 @@ final class JtaTransactions implements OutboxTransactions {
     }
 
     @Override
+    public boolean isActive() {
+        int status = status();
+        return status != Status.STATUS_NO_TRANSACTION && status != Status.STATUS_COMMITTED;
+    }
+
+    @Override
     public void store(OutboxInsert insert) throws SQLException {
         int status = status();
         if (status == Status.STATUS_COMMITTED) {

@@ -335,6 +335,7 @@ class JavaApplicationsIT {
         framework.build(folder, libraries, Map.of("v1", TaskReleases.members(framework)));
         try (OutboxDatabase database = new OutboxDatabase()) {
             settings.putAll(Map.of("INVOICES_SCHEDULE", "-", "DATABASE_URL", database.url(), "ORDER", "direct"));
+            settings.put("DKRON_OUTBOX", "false");
             Application direct = start(framework, "v1");
             assertThat(awaitSuccess("deliver", Instant.EPOCH).output())
                     .as("the payload, as the application's own mapper writes it")
@@ -342,7 +343,8 @@ class JavaApplicationsIT {
             stop(direct);
 
             String unreachable = "http://127.0.0.1:" + Claims.port();
-            settings.putAll(Map.of("DKRON_OUTBOX", "true", "DKRON_SERVERS", unreachable, "ORDER", "stored"));
+            settings.remove("DKRON_OUTBOX");
+            settings.putAll(Map.of("DKRON_SERVERS", unreachable, "ORDER", "stored"));
             Application killed = start(framework, "v1");
             await("the commit")
                     .until(() -> Files.readString(folder.resolve("placed")).contains("stored"));
