@@ -29,7 +29,7 @@ public final class ApiProblem extends RuntimeException {
         Problem first = errors.get(0);
         return new ApiProblem(
                 ProblemType.MALFORMED,
-                "Parameter " + first.field() + " " + first.message() + ".",
+                sentence("Parameter " + first.field() + " " + first.message()),
                 ProblemJson.Kind.PARAMETER,
                 errors);
     }
@@ -42,8 +42,11 @@ public final class ApiProblem extends RuntimeException {
     /** Fields of a body that is no job are invalid. */
     public static ApiProblem fields(ProblemType type, List<Problem> errors) {
         Problem first = errors.get(0);
-        return new ApiProblem(
-                type, (first.field() + " " + first.message()).strip() + ".", ProblemJson.Kind.FIELD, errors);
+        return new ApiProblem(type, sentence(first.field() + " " + first.message()), ProblemJson.Kind.FIELD, errors);
+    }
+
+    private static String sentence(String text) {
+        return text.strip() + (text.endsWith("?") ? "" : ".");
     }
 
     /** A header is invalid. */
