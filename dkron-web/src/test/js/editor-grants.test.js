@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadWords } from './support.js';
-import { covers, editGrants, grantFaults, limitsText, onUsableNode, prefilled } from '../../main/webapp/assets/js/editor-grants.js';
+import { covers, editGrants, grantFaults, limitsText, prefilled } from '../../main/webapp/assets/js/editor-grants.js';
 
 loadWords();
-const BLANK = { name: '', tags: { dkron_server: 'true:1' } };
+const BLANK = { name: '', tags: { dkron_node: 'true:1' } };
 const of = (...grants) => editGrants({ grants });
 
 test('without limits nothing is prefilled or explained', () => {
@@ -39,14 +39,4 @@ test('a star stands for any text, and nothing else is special', () => {
     const cases = [['a*', 'a', true], ['*-x', 'b-x', true], ['a*b*c', 'abbc', true], ['a*a', 'a', false], ['a*b*b', 'ab', false], ['a.', 'ab', false], ['a', 'ab', false]];
     cases.forEach(([pattern, name, expected]) => assert.equal(covers(of(`edit:${pattern}`)[0], { name }), expected, pattern));
     assert.equal(covers(of('edit:team=*')[0], { name: 'a' }), false);
-});
-
-test('a new job goes to an agent only if no server runs jobs', () => {
-    const member = (Tags, statusText = 'alive') => ({ Tags: { region: 'eu', ...Tags }, statusText });
-    const idle = member({ dkron_server: 'true', dkron_run_jobs: 'false' });
-    assert.deepEqual(onUsableNode(BLANK, [idle, member({})]).tags, { region: 'eu:1' });
-    for (const members of [[], [idle, member({}, 'failed')], [member({}), member({ dkron_server: 'true' })]]) {
-        assert.equal(onUsableNode(BLANK, members), BLANK);
-    }
-    assert.deepEqual(onUsableNode({ tags: { team: 'a:1' } }, [idle, member({})]).tags, { team: 'a:1' });
 });

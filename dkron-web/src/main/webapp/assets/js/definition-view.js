@@ -5,7 +5,7 @@ import { needsOf, whenTerms } from './chain-model.js';
 import { definitionOf, isMap, overlapOf, textOf } from './definition.js';
 import { bdi, el, longText, timeNode } from './dom.js';
 import { keyLabel, sayOr } from './editor-layout.js';
-import { exportJob } from './export.js';
+import { exportJob, exportedText } from './export.js';
 import { LONGEST, code, fact, pairs, parentLinks } from './facts.js';
 import { icon } from './icons.js';
 import { masked } from './installed.js';
@@ -34,7 +34,7 @@ const FORMATS = {
 /** @param {Job} job */
 async function copyJob(job) {
     try {
-        await navigator.clipboard.writeText(textOf(job));
+        await navigator.clipboard.writeText(exportedText(job));
         note('done', el('p', {}, say('copied')));
     } catch (refused) { // not allowed, or not available without TLS
         note('failed', el('p', {}, say('definition.noClipboard')), el('p', { class: 'muted' }, bdi(/** @type {Error} */ (refused).message)));
@@ -60,7 +60,7 @@ export function definitionView(whole, schedule, secretKeys) {
     const json = el('section', { class: 'panel definition-json', 'aria-labelledby': 'h-json' },
         el('div', { class: 'panel-head' }, el('h2', { id: 'h-json' }, say('definition.json')), el('span', { class: 'grow' }),
             small('copy', say('action.copy'), () => copyJob(whole)), small('download', say('action.export'), () => exportJob(whole))),
-        el('pre', { class: 'json', tabindex: '0', 'aria-labelledby': 'h-json' }, bdiLines(textOf(job))),
+        el('pre', { class: 'json', tabindex: '0', 'aria-labelledby': 'h-json' }, bdiLines(exportedText(job))),
         textOf(job) === textOf(whole) ? null : el('p', { class: 'small-print' }, say('definition.json.masked')),
         el('p', { class: 'muted small-print' }, say('definition.json.use')));
     return [el('div', { class: 'definition-groups' }, groups), json];

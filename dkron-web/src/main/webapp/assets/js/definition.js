@@ -27,7 +27,9 @@ function unset(field, value) {
 
 /** The definition of a job: without computed fields and fields at their default, in the order of the API. */
 export function definitionOf(job) {
-    const known = fieldNames().filter((field) => ALWAYS.includes(field) ? job[field] !== undefined && job[field] !== null : !unset(field, job[field]));
+    // A backoff factor alone would lift the default limit of the delays.
+    const kept = unset('retry_backoff', job.retry_backoff) ? ALWAYS : [...ALWAYS, 'retry_max_delay'];
+    const known = fieldNames().filter((field) => kept.includes(field) ? job[field] !== undefined && job[field] !== null : !unset(field, job[field]));
     const foreign = Object.keys(job).filter((field) => !jobField(field) && !jobFields().computed.includes(field));
     return Object.fromEntries([...known, ...foreign].map((field) => [field, job[field]]));
 }

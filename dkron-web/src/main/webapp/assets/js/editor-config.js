@@ -170,8 +170,9 @@ export class ConfigForm {
 }
 
 /** The choice of the executor: an installed one, or any name. An executor's settings return if it is chosen again. */
-export function executorField(draft, label, installed) {
-    const settings = new Map();
+export function executorField(draft, label, executors) {
+    const installed = executors.map(({ name }) => name);
+    const settings = new Map(executors.map(({ name, initial }) => [name, initial]));
     const other = textField(draft, ['executor'], { label: say('editor.executor.name'), help: say('editor.executor.name.help'), mono: true });
     const choice = el('select', { on: { change: () => {
         const name = choice.value === '*' ? '' : choice.value;

@@ -67,7 +67,7 @@ export const CONTROLS = {
     schedule,
     job,
     tags,
-    executor: ({ draft, about, executors }) => ({ field: executorField(draft, about.label, executors.map(({ name }) => name)) }),
+    executor: ({ draft, about, executors }) => ({ field: executorField(draft, about.label, executors) }),
     'executor-config': executorConfig,
     processors: ({ draft, about, processors }) => {
         const form = new ProcessorsForm(draft, about, processors);

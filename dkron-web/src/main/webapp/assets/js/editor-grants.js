@@ -118,27 +118,11 @@ export function prefilled(grants, job) {
     }
     const tags = missingTags(grant, job);
     if (tags.length > 0) {
-        // The default of one server gives way to one of the allowed nodes, which are usually agents.
-        const { dkron_server: server, ...others } = mapOf(job.tags);
-        filled.tags = { ...others, ...Object.fromEntries(tags.map(([key, value]) => [key, server === 'true:1' ? `${value}:1` : value])) };
+        // The default of one node becomes one of the allowed nodes.
+        const { dkron_node: node, ...others } = mapOf(job.tags);
+        filled.tags = { ...others, ...Object.fromEntries(tags.map(([key, value]) => [key, node === 'true:1' ? `${value}:1` : value])) };
     }
     return filled;
-}
-
-/**
- * A new job runs on one server by default. Where the servers run no jobs, this makes it one of the other nodes.
- * @param {Job} job
- * @param {{Tags?: Record<string, string>, statusText?: string}[]} members
- * @returns {Job}
- */
-export function onUsableNode(job, members) {
-    const usable = members.filter((member) => member.statusText === 'alive' && member.Tags?.dkron_run_jobs !== 'false');
-    const { dkron_server: server, ...others } = mapOf(job.tags);
-    const region = usable[0]?.Tags?.region;
-    if (server !== 'true:1' || !region || usable.some((member) => member.Tags?.dkron_server === 'true')) {
-        return job;
-    }
-    return { ...job, tags: { ...others, region: `${region}:1` } };
 }
 
 /**

@@ -12,10 +12,10 @@ import { Check, faultsOf } from './editor-check.js';
 import { askConflict, askLeave } from './editor-conflict.js';
 import { Draft } from './editor-draft.js';
 import { Form, unfold } from './editor-form.js';
-import { covers, editGrants, grantFaults, limitsText, onUsableNode, prefilled } from './editor-grants.js';
+import { covers, editGrants, grantFaults, limitsText, prefilled } from './editor-grants.js';
 import { icon } from './icons.js';
 import { installed, secretKeysOf } from './installed.js';
-import { loadJobFields } from './job-fields.js';
+import { jobFields, loadJobFields } from './job-fields.js';
 import { announce, note } from './news.js';
 import { Page } from './page.js';
 import { navigate, prefixed } from './prefix.js';
@@ -25,8 +25,8 @@ import { say, sayCount } from './words.js';
 
 const KEEP_PAUSE = 400;
 
-/** A new job uses the viewer's time zone and runs on one server; without a tag it would run on every member. */
-const NEW_JOB = { name: '', schedule: '', timezone: viewerZone(), executor: 'shell', tags: { dkron_server: 'true:1' } };
+/** A new job uses the viewer's time zone. The server adds its safe values. */
+const NEW_JOB = { name: '', schedule: '', timezone: viewerZone(), executor: 'shell' };
 
 function newKey() {
     return crypto.randomUUID?.() ?? `${performance.now()}-${Math.random()}`;
@@ -69,13 +69,12 @@ class Editor extends Page {
 
     async read(signal) {
         const source = this.name ?? this.copied;
-        const [found, executors, processors, members] = await Promise.all([
+        const [found, executors, processors] = await Promise.all([
             source === null ? null : request(jobApi(source), { signal }),
             this.draft ? [] : installed('/v1/executors', signal), this.draft ? [] : installed('/v1/processors', signal),
-            this.draft || source !== null ? [] : installed('/v1/members', signal),
             loadJobFields(signal),
         ]);
-        return { job: found?.data ?? null, etag: found?.response.headers.get('ETag') ?? null, executors, processors, members };
+        return { job: found?.data ?? null, etag: found?.response.headers.get('ETag') ?? null, executors, processors };
     }
 
     gone(failure) {
@@ -92,12 +91,12 @@ class Editor extends Page {
         return true;
     }
 
-    show({ job, etag, executors, processors, members }) {
+    show({ job, etag, executors, processors }) {
         if (this.draft) {
             this.#readAgain(job, etag);
             return;
         }
-        const blank = onUsableNode(prefilled(editGrants(account), NEW_JOB), members);
+        const blank = prefilled(editGrants(account), { ...NEW_JOB, ...jobFields().initial });
         const start = job === null ? blank : this.copied === null ? job : prefilled(editGrants(account), copyOf(job));
         this.before = this.name === null ? blank : definitionOf(job);
         this.etag = this.name === null ? null : etag;

@@ -13,7 +13,7 @@ import { get } from './api.js';
  */
 /** @typedef {{name: string, label: string, help: string}} Named */
 /** @typedef {Named & ValueSchema & {group: string, advanced: boolean, default: unknown, example: unknown}} JobField */
-/** @typedef {{groups: Named[], fields: JobField[], computed: string[]}} JobFields */
+/** @typedef {{groups: Named[], fields: JobField[], computed: string[], initial: Record<string, unknown>}} JobFields */
 
 /** @type {JobFields | null} */
 let table = null;

@@ -39,6 +39,8 @@ public final class SelfMember {
                             "dkron_version",
                             "dkron_rpc_addr",
                             Member.SLOTS_TAG,
+                            Member.NODE_TAG,
+                            Member.NAME_TAG,
                             "server",
                             "version",
                             "rpc_addr",
@@ -71,7 +73,7 @@ public final class SelfMember {
                 told.port(),
                 toldRpc,
                 server,
-                tags(settings, version, new HostPort(address, toldRpc), server, startTags(settings)),
+                tags(settings, name(settings), version, new HostPort(address, toldRpc), server, startTags(settings)),
                 MemberStatus.ALIVE,
                 journalId);
     }
@@ -80,8 +82,13 @@ public final class SelfMember {
     public static Member retagged(Member member, Settings settings, String version) {
         Map<String, String> startTags = new TreeMap<>(member.tags());
         startTags.keySet().retainAll(START_TAGS);
-        return member.withTags(
-                tags(settings, version, new HostPort(member.address(), member.rpcPort()), member.server(), startTags));
+        return member.withTags(tags(
+                settings,
+                member.name(),
+                version,
+                new HostPort(member.address(), member.rpcPort()),
+                member.server(),
+                startTags));
     }
 
     /** The tags of settings that need a restart. */
@@ -114,9 +121,16 @@ public final class SelfMember {
     }
 
     private static SortedMap<String, String> tags(
-            Settings settings, String version, HostPort rpc, boolean server, Map<String, String> startTags) {
+            Settings settings,
+            String name,
+            String version,
+            HostPort rpc,
+            boolean server,
+            Map<String, String> startTags) {
         SortedMap<String, String> tags = new TreeMap<>(settings.tags());
         tags.keySet().removeAll(RESERVED);
+        tags.put(Member.NODE_TAG, "true");
+        tags.put(Member.NAME_TAG, name);
         tags.put("dkron_server", Boolean.toString(server));
         tags.put("dkron_version", version);
         tags.put("version", version);
@@ -179,7 +193,8 @@ public final class SelfMember {
 
     /** This server with the tags that it will have, without a lookup of its address. */
     private static Member beforeStart(Settings settings) {
-        SortedMap<String, String> tags = tags(settings, "", settings.rpcAddress(), true, startTags(settings));
+        SortedMap<String, String> tags =
+                tags(settings, name(settings), "", settings.rpcAddress(), true, startTags(settings));
         return new Member("", "", "", 0, 0, true, tags, MemberStatus.NONE, "");
     }
 

@@ -229,12 +229,12 @@ final class WindowsInterpreter implements CommandInterpreter {
         return quoted.append("\\".repeat(backslashes)).append('"').toString();
     }
 
-    /** Java would pass both {@code Path} and {@code PATH}. */
     @Override
     public boolean runsScripts() {
         return false;
     }
 
+    /** Java would pass both {@code Path} and {@code PATH}. */
     @Override
     public void setVariable(Map<String, String> environment, String name, String value) {
         environment.keySet().removeIf(name::equalsIgnoreCase);

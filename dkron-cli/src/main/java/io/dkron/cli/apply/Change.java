@@ -2,6 +2,7 @@ package io.dkron.cli.apply;
 
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.file.JobParents;
+import io.dkron.core.json.Json;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,9 +15,15 @@ import java.util.Optional;
  * @param wanted the job in the files; empty for a deletion
  * @param stored the job on the server; empty if there is none
  * @param version of the stored job; empty if there is none
+ * @param staysDisabled the stored job is disabled, and its file does not mention that field
  */
 public record Change(
-        String name, Kind kind, Optional<Checked> wanted, Optional<Definition> stored, Optional<JobVersion> version) {
+        String name,
+        Kind kind,
+        Optional<Checked> wanted,
+        Optional<Definition> stored,
+        Optional<JobVersion> version,
+        boolean staysDisabled) {
     private static final String DISABLED = "disabled";
 
     /** The kinds of change, with the words that are printed. */
@@ -42,37 +49,34 @@ public record Change(
         Objects.requireNonNull(kind, "kind");
     }
 
-    static Change save(Checked wanted, Optional<Definition> stored, Optional<JobVersion> version) {
+    /** Somebody may have disabled the job for a reason that the file knows nothing of, so only {@code disabled: false} enables it. */
+    static Change save(Checked inFile, Optional<Definition> stored, Optional<JobVersion> version) {
+        boolean staysDisabled = stored.filter(Change::isDisabled).isPresent()
+                && inFile.source().fields().getOrDefault(DISABLED, Json.NULL) == Json.NULL;
+        Checked wanted = staysDisabled ? disabled(inFile) : inFile;
         Kind kind = stored.map(now -> now.equals(wanted.definition()) ? Kind.KEEP : Kind.UPDATE)
                 .orElse(Kind.CREATE);
-        return new Change(wanted.source().name(), kind, Optional.of(wanted), stored, version);
+        return new Change(wanted.source().name(), kind, Optional.of(wanted), stored, version, staysDisabled);
     }
 
-    /** Whether it enables a job that is disabled on the server. */
-    public boolean enables() {
-        return kind == Kind.UPDATE
-                && Fields.flag(stored.orElseThrow().brief(), DISABLED)
-                && !Fields.flag(wanted.orElseThrow().definition().brief(), DISABLED);
-    }
-
-    /** Whether it enables a job only because the file does not mention {@code disabled}. */
-    public boolean enablesByOmission() {
-        return enables() && !wanted.orElseThrow().source().fields().containsKey(DISABLED);
-    }
-
-    /** This change, but one that {@link #enablesByOmission} leaves the job disabled. */
-    public Change keepingDisabled() {
-        if (!enablesByOmission()) {
-            return this;
-        }
-        Checked job = wanted.orElseThrow();
-        Checked disabled = new Checked(
+    private static Checked disabled(Checked job) {
+        return new Checked(
                 job.source().with(DISABLED, true),
                 job.definition().with(DISABLED, true),
                 job.schedule(),
                 job.zone(),
                 job.warnings());
-        return save(disabled, stored, version);
+    }
+
+    private static boolean isDisabled(Definition job) {
+        return Fields.flag(job.brief(), DISABLED);
+    }
+
+    /** Whether it enables a job that is disabled on the server. */
+    public boolean enables() {
+        return kind == Kind.UPDATE
+                && isDisabled(stored.orElseThrow())
+                && !isDisabled(wanted.orElseThrow().definition());
     }
 
     /** The pipeline whose step it saves or deletes. */
@@ -82,7 +86,7 @@ public record Change(
 
     /** The same change, for a job that has this version by now. */
     Change at(Optional<JobVersion> newer) {
-        return new Change(name, kind, wanted, stored, newer);
+        return new Change(name, kind, wanted, stored, newer, staysDisabled);
     }
 
     List<String> storedParents() {
@@ -90,6 +94,6 @@ public record Change(
     }
 
     static Change delete(String name, Definition stored, Optional<JobVersion> version) {
-        return new Change(name, Kind.DELETE, Optional.empty(), Optional.of(stored), version);
+        return new Change(name, Kind.DELETE, Optional.empty(), Optional.of(stored), version, false);
     }
 }

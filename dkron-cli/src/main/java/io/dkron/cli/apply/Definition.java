@@ -6,6 +6,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobState;
+import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
 import java.nio.charset.StandardCharsets;
@@ -55,9 +56,18 @@ public final class Definition {
         return inOrder(brief());
     }
 
-    /** Only the fields that are not at their default, as in a job file. */
+    /** Only the fields that are not at their default. */
     public Map<String, Object> brief() {
         return Json.object(Json.read(brief));
+    }
+
+    /** The job as a file from which {@code apply} makes the same job. */
+    public Map<String, Object> exported() {
+        Map<String, Object> file = brief();
+        if (file.containsKey("retry_backoff")) { // a factor alone would lift the default limit
+            file.putIfAbsent("retry_max_delay", DEFAULTS.get("retry_max_delay"));
+        }
+        return SafeDefaults.explicit(file);
     }
 
     /** The fields, completed with the defaults: the name first, then in the server's order. */

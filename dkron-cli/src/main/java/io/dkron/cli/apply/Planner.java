@@ -49,7 +49,7 @@ public final class Planner {
      * @param prune whether to delete jobs that are in none of the files
      * @param labels those of the jobs to delete; empty to delete the removed steps of the files' pipelines
      * @throws JobFileException if the parents form a cycle, a job's parent would be deleted, a job belongs to somebody
-     *     else, or a removed step would stay
+     *     else or would lose nodes by default, or a removed step would stay
      */
     public List<Change> plan(List<Checked> jobs, boolean prune, Map<String, String> labels) {
         List<Checked> ordered =
@@ -60,6 +60,7 @@ public final class Planner {
             changes.add(Change.save(job, now.map(Stored::definition), now.flatMap(Stored::version)));
         }
         OwnershipChecker.check(changes);
+        NodeCountChecker.check(changes);
         changes.addAll(deletions(jobs, prune, labels));
         return changes;
     }

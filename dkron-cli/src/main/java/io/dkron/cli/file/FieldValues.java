@@ -2,6 +2,7 @@ package io.dkron.cli.file;
 
 import io.dkron.core.job.JobField;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.job.ValueSchema;
 import io.dkron.core.job.ValueSchema.Type;
 import io.dkron.core.json.Json;
@@ -71,10 +72,10 @@ final class FieldValues {
     }
 
     private Object field(String name, Object value) {
-        Optional<JobField<?>> field = JobFields.named(name);
-        return field.isPresent()
-                ? typed(name, field.get().schema(), retyped(field.get().schema(), value))
-                : plain(name, value);
+        Optional<ValueSchema> schema = name.equals(SafeDefaults.ALL_NODES)
+                ? Optional.of(ValueSchema.of(Type.BOOLEAN))
+                : JobFields.named(name).map(JobField::schema);
+        return schema.isPresent() ? typed(name, schema.get(), retyped(schema.get(), value)) : plain(name, value);
     }
 
     /** Gives scalars the type that their schema asks for. A condition compares text, so 007 must not become 7. */

@@ -1,5 +1,7 @@
 package io.dkron.cli.file;
 
+import io.dkron.core.job.ComputedField;
+import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
 import java.util.HashMap;
@@ -19,6 +21,7 @@ public final class JobSource {
     private final byte[] json;
     private final Function<String, Optional<Place>> places;
     private final Optional<String> pipeline;
+    private final boolean omitsNodeCount;
 
     /**
      * @param place where the job begins
@@ -26,20 +29,22 @@ public final class JobSource {
      * @param lines line numbers of the fields by dotted path, as far as known
      */
     JobSource(Place place, Map<String, Object> fields, Map<String, Integer> lines) {
-        this(place, fields, field -> Optional.ofNullable(lines.get(field)).map(place::line), Optional.empty());
+        this(place, fields, field -> Optional.ofNullable(lines.get(field)).map(place::line), Optional.empty(), false);
     }
 
     private JobSource(
             Place place,
             Map<String, Object> fields,
             Function<String, Optional<Place>> places,
-            Optional<String> pipeline) {
+            Optional<String> pipeline,
+            boolean omitsNodeCount) {
         this.place = place;
         this.name = fields.get("name") instanceof String text ? text : "";
         this.parents = JobParents.names(fields);
         this.json = Json.write(fields);
         this.places = places;
         this.pipeline = pipeline;
+        this.omitsNodeCount = omitsNodeCount;
     }
 
     /**
@@ -52,7 +57,7 @@ public final class JobSource {
         FieldValues values = FieldValues.forStep();
         Map<String, Object> fields = values.of(Json.object(step.unwrap("", places)));
         JobSource job = new JobSource(
-                step.place(), fields, field -> Optional.ofNullable(places.get(field)), Optional.of(pipeline));
+                step.place(), fields, field -> Optional.ofNullable(places.get(field)), Optional.of(pipeline), false);
         if (!values.problems().isEmpty()) {
             throw new JobFileException(
                     values.problems().stream().map(job::fault).toList());
@@ -98,7 +103,21 @@ public final class JobSource {
     public JobSource with(String field, Object value) {
         Map<String, Object> fields = fields();
         fields.put(field, value);
-        return new JobSource(place, fields, places, pipeline);
+        return new JobSource(place, fields, places, pipeline, omitsNodeCount);
+    }
+
+    /** This job with the {@link SafeDefaults}. A job as the API returns it is complete, so it stays as it is. */
+    public JobSource withSafeDefaults() {
+        Map<String, Object> fields = fields();
+        return fields.containsKey(ComputedField.SUCCESS_COUNT.jsonName())
+                ? this
+                : new JobSource(
+                        place, SafeDefaults.apply(fields), places, pipeline, SafeDefaults.omitsNodeCount(fields));
+    }
+
+    /** Whether {@link #withSafeDefaults} has chosen one node, because the file does not say how many. */
+    public boolean omitsNodeCount() {
+        return omitsNodeCount;
     }
 
     /** The job as the body of a request. */

@@ -22,9 +22,6 @@ final class CronJobConverter {
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([-.a-z0-9]{0,251}[a-z0-9])?");
 
     private static final long DEFAULT_BACKOFF_LIMIT = 6;
-    /** Without a deadline Kubernetes starts the newest missed run however late; Dkron needs a limit. */
-    private static final String GRACE_WITHOUT_DEADLINE = "8760h";
-
     private static final Set<String> KEPT_OF_CRONJOB =
             Set.of("schedule", "timeZone", "concurrencyPolicy", "startingDeadlineSeconds", "suspend", "jobTemplate");
     private static final Set<String> KEPT_OF_JOB =
@@ -107,7 +104,7 @@ final class CronJobConverter {
     private void convertStartRules(ManifestValue spec) {
         Optional<Duration> deadline = seconds(spec.get("startingDeadlineSeconds"), 0);
         boolean mayWait = deadline.filter(Duration::isZero).isEmpty();
-        fields.put("misfire_grace", deadline.map(GoDuration::format).orElse(GRACE_WITHOUT_DEADLINE));
+        deadline.ifPresent(limit -> fields.put("misfire_grace", GoDuration.format(limit)));
         if (!mayWait) {
             warnings.add(
                     "with startingDeadlineSeconds 0, Kubernetes misses every run; Dkron starts those that are on time");

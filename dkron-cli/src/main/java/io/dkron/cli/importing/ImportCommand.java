@@ -2,6 +2,7 @@ package io.dkron.cli.importing;
 
 import io.dkron.cli.file.NamedInput;
 import io.dkron.cli.print.Safe;
+import io.dkron.core.cluster.Member;
 import io.dkron.core.text.SavedText;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -63,8 +64,7 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(
             names = "--tag",
             paramLabel = "key=value",
-            description =
-                    "where the jobs run; default: on one server; CronJobs, on one node with the executor kubernetes")
+            description = "where the jobs run. For a crontab in a cluster it is required, as in dkron_node_name=db1")
     private Map<String, String> tags = new TreeMap<>();
 
     @Option(names = "--name", paramLabel = "<job>", description = "of the job for an expression")
@@ -93,7 +93,7 @@ public final class ImportCommand implements Callable<Integer> {
             ImportedJob job = ImportedJob.of(
                             name, List.of(source), schedule, zone, Map.of("shell", "true", "command", command))
                     .warned(CronUtilsCheck.warnings(dialect, source, schedule, now));
-            print(command.isEmpty() ? job.with("disabled", true) : job);
+            print(command.isEmpty() ? job.with("disabled", true) : job, tags);
             job.warnings().forEach(warning -> report("warning: " + warning));
             return 0;
         }
@@ -105,7 +105,8 @@ public final class ImportCommand implements Callable<Integer> {
                 system || Path.of(source).toAbsolutePath().toString().matches(".*/(etc/crontab|cron\\.d/[^/]*)"),
                 tags,
                 now);
-        crontab.jobs.forEach(this::print);
+        // A crontab belongs to one machine. Its name is left for apply, which knows the cluster.
+        crontab.jobs.forEach(job -> print(job, tags.isEmpty() ? Map.of(Member.NAME_TAG, "") : tags));
         crontab.warnings.forEach(warning -> report("warning: " + source + ":" + warning));
         crontab.faults.forEach(fault -> report(source + ":" + fault));
         if (crontab.jobs.isEmpty() && crontab.faults.isEmpty()) {
@@ -141,11 +142,10 @@ public final class ImportCommand implements Callable<Integer> {
         spec.commandLine().getErr().println(Safe.text("dkron: " + message));
     }
 
-    private void print(ImportedJob job) {
+    private void print(ImportedJob job, Map<String, String> nodes) {
         spec.commandLine()
                 .getOut()
-                .append(job.with("tags", tags.isEmpty() ? Map.of("dkron_server", "true:1") : tags)
-                        .yaml())
+                .append((nodes.isEmpty() ? job : job.with("tags", nodes)).yaml())
                 .flush();
     }
 }

@@ -9,6 +9,7 @@ import io.dkron.cli.apply.Checker;
 import io.dkron.cli.apply.DifferenceRenderer;
 import io.dkron.cli.apply.DryRunner;
 import io.dkron.cli.apply.DuplicateFinder;
+import io.dkron.cli.apply.OnlyNodeResolver;
 import io.dkron.cli.apply.OpenRunFinder;
 import io.dkron.cli.apply.Planner;
 import io.dkron.cli.apply.PoolChange;
@@ -60,10 +61,12 @@ public final class ApplyCommand extends ApiCommand {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "delete and enable jobs without asking")
+            description = "delete jobs without asking")
     private boolean yes;
 
-    @Option(names = "--keep-disabled", description = "leave disabled jobs so, unless their file says disabled: false")
+    /** Accepted, since the manual of 1.0.0 told scripts to pass it. It asks for what always happens. */
+    @SuppressWarnings("UnusedVariable")
+    @Option(names = "--keep-disabled", hidden = true)
     private boolean keepDisabled;
 
     ApplyCommand(Surroundings surroundings) {
@@ -82,10 +85,11 @@ public final class ApplyCommand extends ApiCommand {
             }
             List<CalendarChange> calendars = CalendarPlanner.plan(api, contents.calendars());
             List<PoolChange> pools = PoolChange.plan(api, contents.pools());
-            List<Checked> checked = new PoolUseChecker(pools, new Checker(api, calendars)).check(contents.jobs());
+            List<Checked> checked = new PoolUseChecker(pools, new Checker(api, calendars))
+                    .check(OnlyNodeResolver.resolve(api, contents.jobs()));
             calendars.forEach(this::warn);
             warn(checked);
-            List<Change> plan = withDisabledJobs(new Planner(api).plan(checked, prune, labels));
+            List<Change> plan = new Planner(api).plan(checked, prune, labels);
             OpenRunFinder.warnings(api, plan).forEach(this::warn);
             DuplicateFinder.find(api, plan)
                     .forEach(duplicate -> warn(
@@ -139,22 +143,6 @@ public final class ApplyCommand extends ApiCommand {
                 + job.source().name() + ": " + warning));
     }
 
-    /** Somebody may have disabled a job for a reason that the file knows nothing of. A script gets a warning, a person a question. */
-    private List<Change> withDisabledJobs(List<Change> plan) {
-        List<Change> enabled = plan.stream().filter(Change::enablesByOmission).toList();
-        boolean keep = keepDisabled;
-        if (!keep && !enabled.isEmpty()) {
-            enabled.forEach(change -> warn(
-                    change.wanted().orElseThrow(),
-                    "is disabled on the server, and the file enables it; use --keep-disabled to prevent that"));
-            keep = !dryRun
-                    && !yes
-                    && canAsk()
-                    && !agrees(enabled.size() == 1 ? "Enable this job?" : "Enable these jobs?");
-        }
-        return keep ? plan.stream().map(Change::keepingDisabled).toList() : plan;
-    }
-
     private boolean canAsk() {
         return surroundings().terminal().person() && !files.usesStandardInput();
     }
@@ -183,7 +171,7 @@ public final class ApplyCommand extends ApiCommand {
     private int apply(ApiClient api, List<CalendarChange> calendars, List<PoolChange> pools, List<Change> plan) {
         Applier applier = new Applier(
                 api,
-                change -> done(change.name(), change.kind(), change.enables() ? " and enabled" : ""),
+                change -> done(change.name(), change.kind(), remark(change)),
                 message -> failed(Safe.text(message)));
         for (CalendarChange calendar : calendars) {
             if (!applier.apply(calendar)) {
@@ -204,6 +192,13 @@ public final class ApplyCommand extends ApiCommand {
             failed(failures + " of " + plan.size() + " failed; the others succeeded");
         }
         return failures == 0 ? OK : FAILED;
+    }
+
+    private static String remark(Change change) {
+        if (change.staysDisabled()) {
+            return ", and stays disabled";
+        }
+        return change.enables() ? " and enabled" : "";
     }
 
     private void warn(String warning) {

@@ -2,6 +2,7 @@ package io.dkron.cli.job;
 
 import io.dkron.cli.file.DocumentReader;
 import io.dkron.cli.file.JobFiles;
+import io.dkron.cli.file.JobSource;
 import io.dkron.cli.pipeline.PipelineExpander;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ final class FilesOption {
     private List<String> variableFiles = new ArrayList<>();
 
     /**
-     * What the files define. The jobs include the steps of pipelines.
+     * What the files define. The jobs include the steps of pipelines, and have their safe defaults.
      *
      * @param complete whether jobs that are in none of the files will be deleted
      * @throws io.dkron.cli.file.JobFileException with all errors in the files
@@ -57,7 +58,8 @@ final class FilesOption {
             }
             inputs.put(parts[0], parts[1]);
         }
-        return contents.withJobs(new PipelineExpander(inputs).expand(contents));
+        return contents.withJobs(new PipelineExpander(inputs)
+                .expand(contents).stream().map(JobSource::withSafeDefaults).toList());
     }
 
     boolean usesStandardInput() {

@@ -6,6 +6,7 @@ import io.dkron.cli.client.ApiException;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.print.Safe;
 import io.dkron.core.job.JobScript;
+import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -55,7 +56,7 @@ final class JobCreateCommand extends ApiCommand {
     @Option(
             names = "--tag",
             paramLabel = "<key=value>",
-            description = "only on nodes with this tag, such as role=web:1; may be repeated (default: on every node)")
+            description = "only on a node with this tag, such as role=web, or role=web:2 for two; may be repeated")
     private Map<String, String> tags = new LinkedHashMap<>();
 
     @Option(
@@ -63,6 +64,9 @@ final class JobCreateCommand extends ApiCommand {
             paramLabel = "<key=value>",
             description = "metadata; may be repeated")
     private Map<String, String> labels = new LinkedHashMap<>();
+
+    @Option(names = "--all-nodes", description = "run on all matching nodes instead of one")
+    private boolean allNodes;
 
     @Option(names = "--shell", description = "the command is one argument, a script as after run: in a job file")
     private boolean shell;
@@ -76,8 +80,8 @@ final class JobCreateCommand extends ApiCommand {
         checkCommand();
         Answer created;
         try {
-            created = api.ask(
-                    Call.put(Call.job(name, ""), Json.write(definition())).with("If-None-Match", "*"));
+            created = api.ask(Call.put(Call.job(name, ""), Json.write(SafeDefaults.apply(definition())))
+                    .with("If-None-Match", "*"));
         } catch (ApiException e) {
             if (!e.type().equals("version-mismatch")) {
                 throw e;
@@ -117,6 +121,7 @@ final class JobCreateCommand extends ApiCommand {
         job.put("timezone", timezone);
         job.put("owner", owner);
         job.put("tags", tags);
+        job.put(SafeDefaults.ALL_NODES, allNodes);
         job.put("metadata", labels);
         job.put("executor", "shell");
         job.put(

@@ -40,7 +40,7 @@ final class JobGetCommand extends ApiCommand {
         switch (output.form()) {
             case json -> json(answer.body());
             case yaml ->
-                out().print(YamlWriter.write(Definition.of(answer.object()).brief()));
+                out().print(YamlWriter.write(Definition.of(answer.object()).exported()));
             case name -> out().println(Fields.text(answer.object(), "name"));
             case table -> page(answer.object(), JobForecast.read(api, name, FIRINGS));
         }

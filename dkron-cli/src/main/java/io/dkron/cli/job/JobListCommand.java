@@ -84,7 +84,7 @@ final class JobListCommand extends ApiCommand {
                 api.each(
                         call,
                         job -> out().print("---\n"
-                                + YamlWriter.write(Definition.of(job).brief())));
+                                + YamlWriter.write(Definition.of(job).exported())));
             case name -> api.each(call, job -> out().println(Fields.text(job, "name")));
             case table -> table(api, Call.get(call.path() + (query().isEmpty() ? "?" : "&") + "explain"));
         }

@@ -4,6 +4,7 @@ import io.dkron.cli.apply.CalendarChange;
 import io.dkron.cli.apply.CalendarPlanner;
 import io.dkron.cli.apply.Checked;
 import io.dkron.cli.apply.Checker;
+import io.dkron.cli.apply.OnlyNodeResolver;
 import io.dkron.cli.apply.OwnershipChecker;
 import io.dkron.cli.apply.PoolChange;
 import io.dkron.cli.apply.PoolUseChecker;
@@ -40,7 +41,8 @@ public final class ValidateCommand extends ApiCommand {
             JobFiles.Contents contents = files.read(surroundings().in(), false);
             List<CalendarChange> calendars = CalendarPlanner.plan(api, contents.calendars());
             List<PoolChange> pools = PoolChange.plan(api, contents.pools());
-            List<Checked> checked = new PoolUseChecker(pools, new Checker(api, calendars)).check(contents.jobs());
+            List<Checked> checked = new PoolUseChecker(pools, new Checker(api, calendars))
+                    .check(OnlyNodeResolver.resolve(api, contents.jobs()));
             OwnershipChecker.check(api, checked);
             calendars.forEach(this::print);
             pools.forEach(pool -> out().println(Safe.text(

@@ -3,6 +3,7 @@ package io.dkron.cli.pipeline;
 import io.dkron.core.job.JobField;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
+import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.job.ValueSchema;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonNumber;
@@ -19,6 +20,7 @@ public final class FileSchemaBuilder {
     private static final Map<String, Object> NULL = Map.of("type", "null");
     private static final String RUN_HELP =
             "A script that stops at its first error, also in a pipe. It may begin with #!.";
+    private static final String ALL_NODES_HELP = "The job runs on all matching nodes instead of one.";
     private static final String DURATION = "^([-+]?([0-9.]+(ns|us|\\u00b5s|\\u03bcs|ms|s|m|h|d))+|0)?$";
 
     /** Whether it describes a pipeline, in which a variable or null can stand for any value. */
@@ -58,6 +60,7 @@ public final class FileSchemaBuilder {
     private static Map<String, Object> job() {
         Map<String, Object> properties = new FileSchemaBuilder(false).fields();
         properties.put("run", described(SCALAR, RUN_HELP));
+        properties.put(SafeDefaults.ALL_NODES, described(Map.of("type", "boolean"), ALL_NODES_HELP));
         // An exported job has them, and the server ignores them.
         JobJson.computedFields().forEach(field -> properties.put(field, Map.of("readOnly", true)));
         return object(properties, "name");
@@ -85,11 +88,7 @@ public final class FileSchemaBuilder {
                         part(PipelineKeys.DEFAULTS), "Fields of all steps. Maps merge, lists replace, null removes."));
         keys.put("steps", described(arrayOf(ref("step")), "Each becomes a job."));
         keys.put("run", described(anyOf(SCALAR, NULL), RUN_HELP));
-        keys.put(
-                "all_nodes",
-                described(
-                        nullable(builder.value(JobFields.DISABLED.schema())),
-                        "The step runs on all matching nodes instead of one."));
+        keys.put("all_nodes", described(nullable(builder.value(JobFields.DISABLED.schema())), ALL_NODES_HELP));
         keys.put(
                 "repeat",
                 described(mapOf(arrayOf(SCALAR)), "One copy of the step for each combination of these values."));

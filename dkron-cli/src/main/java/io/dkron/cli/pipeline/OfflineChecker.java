@@ -6,6 +6,7 @@ import io.dkron.cli.file.JobSource;
 import io.dkron.cli.file.SourceValue;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
+import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.problem.Problem;
@@ -39,6 +40,7 @@ public final class OfflineChecker {
         }
         List<Problem> unknown = job.fields().keySet().stream()
                 .filter(key -> !JobFields.names().contains(key)
+                        && !key.equals(SafeDefaults.ALL_NODES)
                         && !JobJson.computedFields().contains(key))
                 .map(key -> new Problem(key, "is not a field of a job" + advice(key)))
                 .toList();

@@ -4,19 +4,17 @@ import io.dkron.cli.file.JobSource;
 import io.dkron.cli.file.SourceValue;
 import io.dkron.cli.importing.CrontabConverter;
 import io.dkron.core.job.JobFields;
-import io.dkron.core.job.RetryPolicy;
-import io.dkron.core.job.WorkerTarget;
-import io.dkron.core.time.GoDuration;
-import java.time.Duration;
+import io.dkron.core.job.SafeDefaults;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Turns the steps of one pipeline into the fields of jobs. Immutable. */
 final class StepConverter {
-    private static final Duration DEFAULT_MAX_DELAY =
-            GoDuration.parse(RetryPolicy.NONE.maxDelay()).orElseThrow();
+    /** They are no fields of a job, but are read as in a job file. */
+    private static final Set<String> FILE_KEYS = Set.of("run", SafeDefaults.ALL_NODES);
 
     private final String pipeline;
     private final SourceValue top;
@@ -38,8 +36,8 @@ final class StepConverter {
                 && !own.map().containsKey("chain_timeout")) {
             job = job.with("chain_timeout", top.require("chain_timeout"));
         }
-        SourceValue whole = owned(withRetryCap(onOneNode(withExecutor(job))));
-        return whole.filter(key -> (JobFields.names().contains(key) || key.equals("run"))
+        SourceValue whole = owned(withExecutor(job));
+        return whole.filter(key -> (JobFields.names().contains(key) || FILE_KEYS.contains(key))
                         && whole.find(key).isPresent())
                 .over(own.replacedBy(Map.of()).with("name", step.name()));
     }
@@ -89,39 +87,6 @@ final class StepConverter {
             throw job.error("needs run, or executor and executor_config");
         }
         return job.with("executor", "shell");
-    }
-
-    /** A job without a count runs on every matching node, which would do a step's work several times. */
-    private static SourceValue onOneNode(SourceValue job) {
-        SourceValue tags = job.section("tags");
-        if (wantsAllNodes(job)
-                || job.require("executor").text().equals(WorkerTarget.EXECUTOR)
-                || tags.map().values().stream().anyMatch(tag -> tag.text().contains(":"))) {
-            return job;
-        }
-        // A count needs a tag. The default region excludes no node, since jobs run only in the leader's region.
-        String key = tags.map().keySet().stream().findFirst().orElse("region");
-        SourceValue tag = tags.find(key).orElse(tags.replacedBy("global"));
-        return job.with("tags", tags.with(key, tag.replacedBy(tag.text() + ":1")));
-    }
-
-    private static boolean wantsAllNodes(SourceValue job) {
-        SourceValue flag =
-                job.find("all_nodes").orElse(job.replacedBy(job.find("wave").isPresent()));
-        if (!flag.text().matches("(?i)true|false")) {
-            throw flag.error("must be true or false");
-        }
-        return Boolean.parseBoolean(flag.text());
-    }
-
-    private static SourceValue withRetryCap(SourceValue job) {
-        boolean cut = job.find("retry_delay")
-                .flatMap(delay -> GoDuration.parse(GoDuration.daysAsHours(delay.text())))
-                .filter(delay -> delay.compareTo(DEFAULT_MAX_DELAY) > 0)
-                .isPresent();
-        return cut && job.find("retry_max_delay").isEmpty()
-                ? job.with("retry_max_delay", job.require("retry_delay"))
-                : job;
     }
 
     private SourceValue owned(SourceValue job) {

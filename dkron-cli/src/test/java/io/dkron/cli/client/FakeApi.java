@@ -8,6 +8,7 @@ import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobWarning;
+import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.ProblemJson;
 import io.dkron.core.json.Profile;
@@ -88,6 +89,11 @@ public final class FakeApi implements AutoCloseable {
             throw new AssertionError(new String(reply.body(), StandardCharsets.UTF_8));
         }
         return this;
+    }
+
+    /** Stores a job as an earlier {@code apply} of it would have. */
+    public FakeApi storeApplied(String json) {
+        return store(new String(Json.write(SafeDefaults.apply(Json.object(Json.read(json)))), StandardCharsets.UTF_8));
     }
 
     /** As if somebody had deleted the job, and created it with another owner and as many revisions. */

@@ -100,7 +100,6 @@ class CronJobImportTest {
                 executor: kubernetes
                 executor_config: {namespace: shop, template: report}
                 tags: {dkron_kubernetes: "true:1"}
-                misfire_grace: 8760h
                 retries: 6
                 retry_delay: 10s
                 retry_max_delay: 10m

@@ -16,8 +16,8 @@ class ApplyCommandTest extends CommandTest {
 
     @Test
     void whatIsNewIsCreatedWhatDiffersUpdatedTheRestLeftAlone() {
-        server.store("{\"name\":\"same\",\"schedule\":\"@every 1h\",\"retries\":2}")
-                .store("{\"name\":\"other\",\"schedule\":\"@every 1h\"}");
+        server.storeApplied("{\"name\":\"same\",\"schedule\":\"@every 1h\",\"retries\":2}")
+                .storeApplied("{\"name\":\"other\",\"schedule\":\"@every 1h\"}");
         String file = file(
                 "jobs.yaml",
                 "name: new\n" + HOURLY + "---\nname: same\nretries: 2\nconcurrency: allow\ntags: {}\n" + HOURLY
@@ -49,43 +49,26 @@ class ApplyCommandTest extends CommandTest {
     }
 
     private String fileOfADisabledJob(String more) {
-        server.store("{\"name\":\"pay\",\"schedule\":\"@every 1h\",\"disabled\":true}");
+        server.storeApplied("{\"name\":\"pay\",\"schedule\":\"@every 1h\",\"disabled\":true}");
         return file("pay.yaml", "name: pay\n" + HOURLY + more);
     }
 
     @Test
-    void enablingADisabledJobIsSaidAndWarnedOf() {
-        Result result = dkron("apply", "-f", fileOfADisabledJob("")).ends(0);
+    void aDisabledJobIsEnabledOnlyByAFileThatSaysSo() {
+        assertThat(dkron("apply", "-f", fileOfADisabledJob("")).ends(0).out().lines())
+                .containsExactly("pay unchanged, and stays disabled");
+        assertThat(server.writes()).isEmpty();
 
-        assertThat(result.out().lines()).containsExactly("pay updated and enabled");
-        assertThat(result.err()).contains("job pay: is disabled on the server", "--keep-disabled");
-        assertThat(server.job("pay").disabled()).isFalse();
-    }
-
-    @Test
-    void aPersonIsAskedBeforeADisabledJobIsEnabled() {
-        String file = fileOfADisabledJob("retries: 2\n");
-        on(PERSON);
-        typed("n\n");
-        assertThat(dkron("apply", "-f", file).ends(0).out().lines()).containsExactly("pay updated");
+        Result changed = dkron("apply", "--keep-disabled", "-f", fileOfADisabledJob("retries: 2\n"))
+                .ends(0);
+        assertThat(changed.out().lines()).containsExactly("pay updated, and stays disabled");
         assertThat(server.job("pay").disabled()).isTrue();
         assertThat(server.job("pay").retry().retries()).isEqualTo(2);
 
-        typed("y\n");
-        assertThat(dkron("apply", "-f", file).ends(0).out().lines()).containsExactly("pay updated and enabled");
-    }
-
-    @Test
-    void keepDisabledYieldsOnlyToAFileThatSaysSo() {
-        Result kept =
-                dkron("apply", "--keep-disabled", "-f", fileOfADisabledJob("")).ends(0);
-        assertThat(kept.out().lines()).containsExactly("pay unchanged");
-        assertThat(server.writes()).isEmpty();
-
-        Result enabled = dkron("apply", "--keep-disabled", "-f", fileOfADisabledJob("disabled: false\n"))
-                .ends(0);
+        Result enabled =
+                dkron("apply", "-f", fileOfADisabledJob("disabled: false\n")).ends(0);
         assertThat(enabled.out().lines()).containsExactly("pay updated and enabled");
-        assertThat(kept.err() + enabled.err()).isEmpty();
+        assertThat(server.job("pay").disabled()).isFalse();
     }
 
     @Test
@@ -135,9 +118,9 @@ class ApplyCommandTest extends CommandTest {
 
     @Test
     void aFamilyMayBeTurnedAround() {
-        server.store("{\"name\":\"a\",\"schedule\":\"@every 1h\"}")
-                .store("{\"name\":\"b\",\"parent_job\":\"a\"}")
-                .store("{\"name\":\"c\",\"parent_job\":\"b\"}");
+        server.storeApplied("{\"name\":\"a\",\"schedule\":\"@every 1h\"}")
+                .storeApplied("{\"name\":\"b\",\"parent_job\":\"a\"}")
+                .storeApplied("{\"name\":\"c\",\"parent_job\":\"b\"}");
         String file = file("jobs.yaml", "name: a\nparent_job: b\n---\nname: b\nparent_job: c\n---\nname: c\n" + HOURLY);
         assertThat(dkron("apply", "-f", file).ends(0).out().lines())
                 .containsExactly("c updated", "b updated", "a updated");
@@ -147,8 +130,8 @@ class ApplyCommandTest extends CommandTest {
     void aCircleIsAFaultAlsoThroughAStoredJob() {
         String ring = file("ring.yaml", "name: a\nparent_job: b\n---\nname: b\nparent_job: a\n");
         assertThat(dkron("apply", "-f", ring).ends(1).err()).contains("parent_job: ", "form a cycle: a, b, a");
-        server.store("{\"name\":\"top\",\"schedule\":\"@every 1h\"}")
-                .store("{\"name\":\"mid\",\"parent_job\":\"top\"}");
+        server.storeApplied("{\"name\":\"top\",\"schedule\":\"@every 1h\"}")
+                .storeApplied("{\"name\":\"mid\",\"parent_job\":\"top\"}");
         String through = file("through.yaml", "name: top\nparent_job: low\n---\nname: low\nparent_job: mid\n");
         assertThat(dkron("apply", "-f", through).ends(1).err()).contains("form a cycle");
         assertThat(server.writes()).isEmpty();
@@ -156,7 +139,7 @@ class ApplyCommandTest extends CommandTest {
 
     @Test
     void aDryRunShowsFieldsAndChangesNothing() {
-        server.store("{\"name\":\"a\",\"schedule\":\"@every 1h\",\"owner\":\"me\",\"executor_config\":"
+        server.storeApplied("{\"name\":\"a\",\"schedule\":\"@every 1h\",\"owner\":\"me\",\"executor_config\":"
                 + "{\"command\":\"set -e\\none\\ntwo\\nthree\\n\",\"shell\":\"true\"}}");
         String file = file(
                 "jobs.yaml",
@@ -179,7 +162,9 @@ class ApplyCommandTest extends CommandTest {
                      \s
                 create b  (jobs.yaml:11 (document 2))
                   + schedule: "@every 1h"
+                  + tags.dkron_node: "true:1"
                   + metadata.team: "data"
+                  + misfire_grace: "unlimited"
                 1 to be created, 1 to be updated
                 """);
         assertThat(server.writes()).isEmpty();
@@ -198,8 +183,8 @@ class ApplyCommandTest extends CommandTest {
 
     @Test
     void aJobThatSomebodyElseChangedMeanwhileIsLeftToThem() {
-        server.store("{\"name\":\"a\",\"schedule\":\"@every 1h\"}");
-        server.beforeNextSave(() -> server.store("{\"name\":\"a\",\"schedule\":\"@every 3h\"}"));
+        server.storeApplied("{\"name\":\"a\",\"schedule\":\"@every 1h\"}");
+        server.beforeNextSave(() -> server.storeApplied("{\"name\":\"a\",\"schedule\":\"@every 3h\"}"));
         Result result = dkron("apply", "-f", file("a.yaml", "name: a\nschedule: '@every 2h'\n"))
                 .ends(1);
         assertThat(result.err()).contains("a.yaml:1: job a: somebody else changed it meanwhile");
@@ -208,17 +193,17 @@ class ApplyCommandTest extends CommandTest {
 
     @Test
     void aJobThatSomebodyElseCreatedMeanwhileIsNotOverwritten() {
-        server.beforeNextSave(() -> server.store("{\"name\":\"a\",\"schedule\":\"@every 3h\"}"));
+        server.beforeNextSave(() -> server.storeApplied("{\"name\":\"a\",\"schedule\":\"@every 3h\"}"));
         dkron("apply", "-f", file("a.yaml", "name: a\nschedule: '@every 2h'\n")).ends(1);
         assertThat(server.job("a").schedule()).isEqualTo("@every 3h");
     }
 
     @Test
     void pruningDeletesWhatCarriesTheLabelAndIsInNoFileDependentsFirst() {
-        server.store(labelled("a", "\"schedule\":\"@every 1h\""))
-                .store(labelled("a-child", "\"parent_job\":\"a\""))
-                .store(labelled("kept", "\"schedule\":\"@every 1h\""))
-                .store("{\"name\":\"other\",\"schedule\":\"@every 1h\",\"metadata\":{\"owner\":\"you\"}}");
+        server.storeApplied(labelled("a", "\"schedule\":\"@every 1h\""))
+                .storeApplied(labelled("a-child", "\"parent_job\":\"a\""))
+                .storeApplied(labelled("kept", "\"schedule\":\"@every 1h\""))
+                .storeApplied("{\"name\":\"other\",\"schedule\":\"@every 1h\",\"metadata\":{\"owner\":\"you\"}}");
         String file = file("jobs.yaml", "name: kept\nmetadata: {owner: me}\n" + HOURLY);
         Result result = dkron("apply", "-f", file, "--prune", "--label", "owner=me", "-y")
                 .ends(0);
@@ -232,7 +217,7 @@ class ApplyCommandTest extends CommandTest {
 
     @Test
     void pruningAsksAndANoChangesNothingAtAll() {
-        server.store(labelled("a", "\"schedule\":\"@every 1h\""));
+        server.storeApplied(labelled("a", "\"schedule\":\"@every 1h\""));
         String file = file("jobs.yaml", "name: new\nmetadata: {owner: me}\n" + HOURLY);
         on(PERSON);
         typed("n\n");
@@ -246,7 +231,7 @@ class ApplyCommandTest extends CommandTest {
 
     @Test
     void pruningWithNobodyToAskNeedsAYesInTheCommand() {
-        server.store(labelled("a", "\"schedule\":\"@every 1h\""));
+        server.storeApplied(labelled("a", "\"schedule\":\"@every 1h\""));
         String file = file("jobs.yaml", "name: new\n" + HOURLY);
         Result result = dkron("apply", "-f", file, "--prune", "-l", "owner=me").ends(2);
         assertThat(result.err()).contains("use -y to delete them", "does not have the label owner=me");
@@ -255,7 +240,8 @@ class ApplyCommandTest extends CommandTest {
 
     @Test
     void pruningNeverOrphans() {
-        server.store(labelled("a", "\"schedule\":\"@every 1h\"")).store("{\"name\":\"stranger\",\"parent_job\":\"a\"}");
+        server.storeApplied(labelled("a", "\"schedule\":\"@every 1h\""))
+                .storeApplied("{\"name\":\"stranger\",\"parent_job\":\"a\"}");
         String others = file("others.yaml", "name: new\nmetadata: {owner: me}\n" + HOURLY);
         assertThat(dkron("apply", "-f", others, "--prune", "-l", "owner=me", "-y")
                         .ends(1)
@@ -273,7 +259,7 @@ class ApplyCommandTest extends CommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "\n", "\uFEFF", "# name: a\n# schedule: never\n", "---\n---\n", "[]", " [ ] \n", "~"})
     void aFileWithoutAJobDeletesNothing(String text) {
-        server.store(labelled("a", "\"schedule\":\"@every 1h\""));
+        server.storeApplied(labelled("a", "\"schedule\":\"@every 1h\""));
         List<String> prune = List.of("--prune", "-l", "owner=me", "-y");
         assertThat(dkron(with(prune, "apply", "-f", file("empty.yaml", text)))
                         .ends(1)
@@ -297,8 +283,8 @@ class ApplyCommandTest extends CommandTest {
 
     @Test
     void nothingIsDeletedAfterAFailure() {
-        server.store(labelled("a", "\"schedule\":\"@every 1h\""));
-        server.beforeNextSave(() -> server.store("{\"name\":\"new\",\"schedule\":\"@every 1h\"}"));
+        server.storeApplied(labelled("a", "\"schedule\":\"@every 1h\""));
+        server.beforeNextSave(() -> server.storeApplied("{\"name\":\"new\",\"schedule\":\"@every 1h\"}"));
         String file = file("jobs.yaml", "name: new\nmetadata: {owner: me}\n" + HOURLY);
         Result result =
                 dkron("apply", "-f", file, "--prune", "-l", "owner=me", "-y").ends(1);
@@ -339,7 +325,9 @@ class ApplyCommandTest extends CommandTest {
                         + " two\\n\\nthree\"},\"retry_backoff\":1.5,"
                         + "\"processors\":{\"files\":{\"forward\":\"true\"},\"log\":{}},\"starts_at\":\"2026-01-02T03:04:05Z\"}");
         String yaml = dkron("job", "get", "a", "-o", "yaml").ends(0).out();
-        assertThat(yaml).contains("script: |").doesNotContain("misfire", "status", "success_count");
+        assertThat(yaml)
+                .contains("script: |", "all_nodes: true")
+                .doesNotContain("misfire_limit", "status", "success_count");
         assertThat(dkron("apply", "-f", file("a.yaml", yaml)).ends(0).out().lines())
                 .containsExactly("a unchanged");
         assertThat(dkron(
@@ -391,7 +379,7 @@ class ApplyCommandTest extends CommandTest {
     @Test
     void aDryRunDeletesNothingOnAServerThatCannotCheckADeletion() {
         server.withoutDeletionChecks();
-        server.store("{\"name\":\"old\",\"schedule\":\"@daily\",\"metadata\":{\"team\":\"a\"}}");
+        server.storeApplied("{\"name\":\"old\",\"schedule\":\"@daily\",\"metadata\":{\"team\":\"a\"}}");
 
         Result result = dkron(
                         "apply", "-f", file("a.yaml", "name: a\n" + HOURLY), "--prune", "-l", "team=a", "--dry-run")

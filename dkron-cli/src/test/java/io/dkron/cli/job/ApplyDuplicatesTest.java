@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class ApplyDuplicatesTest extends CommandTest {
     @BeforeEach
     void storeAJob() {
-        server.store(job("if", "0 0 3 * * 1-5", "/opt/backup"));
+        server.storeApplied(job("if", "0 0 3 * * 1-5", "/opt/backup"));
     }
 
     private static String job(String name, String schedule, String command) {

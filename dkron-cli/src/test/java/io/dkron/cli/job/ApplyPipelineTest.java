@@ -19,7 +19,7 @@ class ApplyPipelineTest extends CommandTest {
     }
 
     private void storeForeign(String name) {
-        server.store("{\"name\":\"" + name
+        server.storeApplied("{\"name\":\"" + name
                 + "\",\"schedule\":\"@daily\",\"owner\":\"other\",\"metadata\":{\"team\":\"x\"}}");
     }
 
@@ -93,7 +93,7 @@ class ApplyPipelineTest extends CommandTest {
 
     @Test
     void aJobThatOnlyCopiedThePipelinesKeyIsNoStep() {
-        server.store("{\"name\":\"other\",\"schedule\":\"@daily\",\"metadata\":{\"dkron_pipeline\":\"p\"}}");
+        server.storeApplied("{\"name\":\"other\",\"schedule\":\"@daily\",\"metadata\":{\"dkron_pipeline\":\"p\"}}");
 
         dkron("apply", "-f", file("j.yaml", "name: other\nschedule: '@hourly'")).ends(0);
 
@@ -148,7 +148,7 @@ class ApplyPipelineTest extends CommandTest {
 
     @Test
     void aJobOfAnotherNameCannotMakeItselfAStep() {
-        server.store("{\"name\":\"other\",\"schedule\":\"@daily\",\"metadata\":{\"dkron_pipeline\":\"p\"}}");
+        server.storeApplied("{\"name\":\"other\",\"schedule\":\"@daily\",\"metadata\":{\"dkron_pipeline\":\"p\"}}");
 
         dkron("apply", "-f", pipeline("p", "a")).ends(0);
         dkron("apply", "-f", pipeline("p", "a"), "--prune", "-y").ends(0);

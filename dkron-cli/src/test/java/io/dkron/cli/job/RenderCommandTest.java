@@ -141,7 +141,7 @@ class RenderCommandTest extends CommandTest {
                   - {name: f, executor: worker, executor_config: {app: shop, method: pay}}
                 """).values())
                 .extracting(job -> job.tags().toString())
-                .containsExactly("{region=global:1}", "{disk=ssd:1}", "{disk=ssd, role=web:3}", "{}", "{}", "{}");
+                .containsExactly("{dkron_node=true:1}", "{disk=ssd:1}", "{disk=ssd, role=web:3}", "{}", "{}", "{}");
     }
 
     @Test
@@ -152,8 +152,8 @@ class RenderCommandTest extends CommandTest {
                   - {name: b, run: x, retry_delay: 5s}
                   - {name: c, run: x, retry_delay: 5m, retry_max_delay: 1h}
                 """).values())
-                .extracting(job -> job.retry().maxDelay())
-                .containsExactly("5m", "60s", "1h");
+                .extracting(job -> job.retry().longestDelay().orElseThrow().toMinutes())
+                .containsExactly(5L, 1L, 60L);
     }
 
     @Test

@@ -41,6 +41,12 @@ public record Member(
     /** Has the value {@code false} on a node with {@code run-jobs: false}; other nodes lack it. */
     public static final String RUN_JOBS_TAG = "dkron_run_jobs";
 
+    /** Has the value {@code true} on every node, so that a job can have a count without excluding any. */
+    public static final String NODE_TAG = "dkron_node";
+
+    /** Holds the node's name. */
+    public static final String NAME_TAG = "dkron_node_name";
+
     /** The operating system: {@code linux}, {@code macos} or {@code windows}. Older nodes lack it. */
     public static final String OS_TAG = "dkron_os";
 

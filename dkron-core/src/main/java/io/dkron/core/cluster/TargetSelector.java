@@ -87,7 +87,7 @@ public final class TargetSelector {
     }
 
     /** The smallest count of the tags; {@code Integer.MAX_VALUE} if there is none, 0 if one is invalid. */
-    public static int count(SortedMap<String, String> tags) {
+    public static int count(Map<String, String> tags) {
         int smallest = Integer.MAX_VALUE;
         for (String tag : tags.values()) {
             int colon = tag.indexOf(':');

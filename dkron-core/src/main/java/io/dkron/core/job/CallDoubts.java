@@ -2,6 +2,7 @@ package io.dkron.core.job;
 
 import io.dkron.core.problem.Problems;
 import java.util.Map;
+import java.util.Optional;
 
 /** Warns of likely mistakes in the configuration of {@code http} and {@code grpc} jobs. Stateless. */
 final class CallDoubts {
@@ -26,7 +27,8 @@ final class CallDoubts {
                 why -> doubts.add("executor_config.headers", "headers " + why + FAILS));
         CallTimeout.parse(
                 config.getOrDefault("timeout", ""),
-                why -> doubts.add("executor_config.timeout", "timeout " + why + (http ? ": 30 seconds apply" : FAILS)));
+                Optional.empty(),
+                why -> doubts.add("executor_config.timeout", "timeout " + why + (http ? ": it is ignored" : FAILS)));
         String codes = config.getOrDefault("expectCode", "");
         if (http) {
             ExpectedCodes.parse(codes, why -> doubts.add("executor_config.expectCode", "expectCode " + why + FAILS))

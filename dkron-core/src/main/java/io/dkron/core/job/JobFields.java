@@ -38,6 +38,7 @@ import java.util.SortedMap;
 public final class JobFields {
     private static final List<JobField<?>> TABLE = new ArrayList<>();
     private static final int MAX_CALENDARS = 10;
+    static final int MAX_QUEUE_LIMIT = 100_000;
 
     public static final JobField<String> NAME = field("name", text(), FieldGroup.GENERAL, "Name")
             .help("Lowercase letters, digits, _ and -; at most 1,024 bytes. It cannot be changed later.")
@@ -87,8 +88,8 @@ public final class JobFields {
 
     public static final JobField<SortedMap<String, String>> TAGS = field(
                     "tags", textMap("tags"), FieldGroup.TARGETS, "Tags")
-            .help("The job runs on the nodes that have all these tags; without tags, on every node. A count, as in"
-                    + " web:2, limits how many run it.")
+            .help("The job runs on the nodes that have all these tags. A count, as in web:2, limits how many run it."
+                    + " Every node has dkron_node=true.")
             .example("{\"role\":\"db:1\"}")
             .check(JobRules::checkTags)
             .written(ALWAYS)
@@ -195,8 +196,13 @@ public final class JobFields {
             .add();
 
     public static final JobField<String> MISFIRE_GRACE = field(
-                    "misfire_grace", duration(), FieldGroup.CONCURRENCY, "Grace period")
-            .help("How late a missed run may still start. Empty: the server's setting misfire-grace.")
+                    "misfire_grace",
+                    ScalarTypes.durationOr(MisfirePolicy.UNLIMITED),
+                    FieldGroup.CONCURRENCY,
+                    "Grace period")
+            .help(
+                    "How late a missed run may still start. With unlimited, until the next one is due. Empty: the server's"
+                            + " setting misfire-grace.")
             .example("30m")
             .advanced()
             .written(IN_V4)
@@ -205,7 +211,7 @@ public final class JobFields {
     public static final JobField<String> RETRY_DELAY = field(
                     "retry_delay", duration(), FieldGroup.RETRIES, "First delay")
             .help(
-                    "The delay before the first retry. Empty: 1s for a task; else it depends on how long the attempt took.")
+                    "The delay before the first retry. Empty: 1s for a task or with a backoff factor; else it depends on how long the attempt took.")
             .example("1m")
             .advanced()
             .written(IN_V4)
@@ -213,7 +219,8 @@ public final class JobFields {
 
     public static final JobField<String> RETRY_MAX_DELAY = field(
                     "retry_max_delay", duration(), FieldGroup.RETRIES, "Maximum delay")
-            .help("Limits the first delay and those that grow from it, before the jitter.")
+            .help("Limits the delays, before the jitter. The default gives way to a longer first delay, and to a"
+                    + " backoff factor that the job sets. Empty: no limit.")
             .example("10m")
             .defaultValue(RetryPolicy.NONE.maxDelay())
             .advanced()
@@ -394,7 +401,7 @@ public final class JobFields {
             .add();
 
     public static final JobField<Integer> QUEUE_LIMIT = field(
-                    "queue_limit", integer(0, 100_000), FieldGroup.QUEUE, "Limit of waiting runs")
+                    "queue_limit", integer(0, MAX_QUEUE_LIMIT), FieldGroup.QUEUE, "Limit of waiting runs")
             .help("How many runs of the job may wait. Further ones are missed.")
             .example("10")
             .defaultValue(100)

@@ -1,5 +1,7 @@
 package io.dkron.core.job;
 
+import io.dkron.core.cluster.Member;
+import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.InvalidInputException;
@@ -49,7 +51,8 @@ final class JobReader {
         JobDefinition.Builder builder =
                 JobDefinition.named(name.map(JobName::value).orElse("\0"));
         JobFields.read(new FieldType.Input(in, broken, prefix), builder);
-        JobDefinition job = asMeant(builder.build());
+        JobDefinition job = ImpliedValues.apply(asMeant(builder.build()), field -> in.has(field.jsonName()));
+        checkAllNodes(job);
         Optional<JobJson.Counters> counters = reading.restore() ? Optional.of(counters()) : Optional.empty();
         JobRules.check(job, reading.dialect()).forEach(this::add);
         List<JobWarning> warnings = new ArrayList<>();
@@ -91,6 +94,21 @@ final class JobReader {
             meant.concurrency(Concurrency.FORBID);
         }
         return meant.build();
+    }
+
+    /** Exports have this key, so that they mean the same here and to {@link SafeDefaults}. */
+    private void checkAllNodes(JobDefinition job) {
+        String key = SafeDefaults.ALL_NODES;
+        if (in.has(key) && WorkerTarget.of(job).isEmpty()) {
+            boolean counted = TargetSelector.counted(job.tags());
+            if (in.bool(key, !counted) == counted) {
+                add(new Problem(
+                        key,
+                        counted
+                                ? "cannot be true, since a tag has a count; remove one of them"
+                                : "can be false only if a tag has a count, as in " + Member.NODE_TAG + "=true:1"));
+            }
+        }
     }
 
     private static String executor(String name) {
@@ -150,6 +168,7 @@ final class JobReader {
     private static Set<String> known() {
         Set<String> names = new LinkedHashSet<>(JobFields.names());
         names.addAll(JobJson.computedFields());
+        names.add(SafeDefaults.ALL_NODES);
         return Collections.unmodifiableSet(names);
     }
 }

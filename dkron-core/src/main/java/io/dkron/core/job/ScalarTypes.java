@@ -50,6 +50,18 @@ final class ScalarTypes {
         return new DurationText(Duration.ofNanos(1));
     }
 
+    /** As {@link #duration}, or this word. */
+    static FieldType<String> durationOr(String word) {
+        return new DurationText(Duration.ZERO) {
+            @Override
+            void check(String name, String value, Problems problems) {
+                if (!value.equals(word)) {
+                    super.check(name, value, problems);
+                }
+            }
+        };
+    }
+
     static FieldType<Boolean> flag() {
         return new FieldType<>(ValueSchema.of(Type.BOOLEAN), false) {
             @Override
@@ -243,7 +255,7 @@ final class ScalarTypes {
         }
     }
 
-    private static final class DurationText extends Text {
+    private static class DurationText extends Text {
         private final Duration min;
 
         DurationText(Duration min) {

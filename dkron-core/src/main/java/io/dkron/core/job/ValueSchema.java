@@ -58,7 +58,7 @@ public record ValueSchema(
         keys = List.copyOf(keys);
     }
 
-    static ValueSchema of(Type type) {
+    public static ValueSchema of(Type type) {
         return new ValueSchema(type, "", Map.of(), List.of(), List.of(), Optional.empty());
     }
 

@@ -328,7 +328,7 @@ class WorkerRunsTest {
 
     @Test
     void withoutAnyWorkerAFiringFailsAfterItsGracePeriodAndAManualRunIsRefused() {
-        a.register("1", "{'name':'mail','schedule':'@every 100s'}");
+        a.register("1", "{'name':'mail','schedule':'@every 100s','misfire_grace':'60s'}");
         a.leave();
 
         bench.passInSeconds(163);

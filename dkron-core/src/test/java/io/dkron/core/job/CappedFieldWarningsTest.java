@@ -3,6 +3,7 @@ package io.dkron.core.job;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.json.Profile;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Problems;
 import java.util.List;
@@ -15,7 +16,9 @@ class CappedFieldWarningsTest {
         String json = "{'name':'a','schedule':'@manually'," + fields + "}";
         Problems warnings = new Problems();
         CappedFieldWarnings.of(
-                JobJson.read(json.replace('\'', '"').getBytes(UTF_8)).definition(), warnings);
+                JobJson.parse(json.replace('\'', '"').getBytes(UTF_8), JobJson.Reading.of(Profile.V4, name -> false))
+                        .definition(),
+                warnings);
         return warnings.list().stream().map(Problem::message).toList();
     }
 
@@ -24,13 +27,11 @@ class CappedFieldWarningsTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "'retries':1,'retry_delay':'5m' | retry_max_delay (60s) cuts retry_delay (5m)",
+                "'retries':1,'retry_delay':'5m','retry_max_delay':'1m' | retry_max_delay (1m) cuts retry_delay (5m)",
                 "'retries':1,'retry_delay':'1s','retry_max_delay':'0s' | retry_max_delay (0s) cuts retry_delay",
-                "'retries':3,'retry_delay':'10s','retry_backoff':3 | cuts the delays that retry_backoff gives",
+                "'retries':3,'retry_delay':'10s','retry_backoff':3,'retry_max_delay':'60s' | cuts the delays that retry_backoff gives",
                 "'retries':2,'retry_delay':'5m','retry_max_delay':'5m','retry_backoff':3 | (5m) cuts the delays",
-                "'retries':5,'tasks':{},'retry_backoff':3 | cuts the delays",
-                "'retries':5,'retry_backoff':3 | no effect without retry_delay",
-                "'timeout':'5m','executor':'http' | executor_config.timeout (30s by default) cuts timeout (5m)",
+                "'timeout':'5m','executor':'http','executor_config':{'timeout':'30'} | executor_config.timeout (30s) cuts timeout (5m)",
                 "'timeout':'1m','executor':'shell','executor_config':{'timeout':'2m'} | timeout (1m) cuts executor_config",
                 "'timeout':'1h','expect':{'longest':'2h'} | before expect.longest (2h)",
                 "'tasks':{'parallel':50,'limit':20} | cuts tasks.parallel to 20"
@@ -42,7 +43,10 @@ class CappedFieldWarningsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "'retry_delay':'5m'",
+                "'retries':1,'retry_delay':'5m'",
+                "'retries':3,'retry_delay':'10s','retry_backoff':3",
+                "'retries':5,'tasks':{},'retry_backoff':3",
+                "'timeout':'5m','executor':'http'",
                 "'retries':10",
                 "'retries':25,'tasks':{'limit':5}",
                 "'retries':10,'retry_delay':'1m'",

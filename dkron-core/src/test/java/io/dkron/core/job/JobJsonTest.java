@@ -317,9 +317,10 @@ class JobJsonTest {
         assertThat(ByteSize.parse("1".repeat(500_000) + "." + digits + ".", told::add))
                 .isEmpty();
         assertThat(told).containsOnly("memory limit has more than 40 digits");
-        assertThat(CallTimeout.parse(digits, told::add)).contains(Duration.ofSeconds(GoDuration.MAX.toSeconds()));
-        assertThat(CallTimeout.parse("+0005", told::add)).contains(Duration.ofSeconds(5));
-        assertThat(CallTimeout.parse("0", told::add)).contains(Duration.ZERO);
+        assertThat(CallTimeout.parse(digits, Optional.empty(), told::add))
+                .contains(Duration.ofSeconds(GoDuration.MAX.toSeconds()));
+        assertThat(CallTimeout.parse("+0005", Optional.empty(), told::add)).contains(Duration.ofSeconds(5));
+        assertThat(CallTimeout.parse("0", Optional.empty(), told::add)).contains(Duration.ZERO);
     }
 
     @Test
@@ -577,14 +578,14 @@ class JobJsonTest {
                                 "headers",
                                 "[\"no colon\"]",
                                 "timeout",
-                                "5s",
+                                "soon",
                                 "expectCode",
                                 "ok")))
                 .hasSize(3)
                 .anySatisfy(doubt -> assertThat(doubt).startsWith("headers element 1 has no colon"))
                 .anySatisfy(doubt -> assertThat(doubt)
-                        .startsWith("timeout must be whole seconds")
-                        .contains("\"5s\""))
+                        .startsWith("timeout must be seconds or a duration")
+                        .contains("\"soon\""))
                 .anySatisfy(doubt ->
                         assertThat(doubt).startsWith("expectCode must be codes").contains("\"ok\""));
         assertThat(callDoubts(

@@ -211,9 +211,8 @@ public final class HookReceiver {
     }
 
     private CompletionStage<Reply> repeated(Verified verified, Request request) {
-        // A forge sends an id with each delivery. Without one, this may be a new call of a script that looks like a
-        // replay. It
-        // cannot be run safely, so the sender must not be told that it was accepted.
+        // A forge sends an id with each delivery. Without one, this may be a script's new call that looks like a
+        // replay. It cannot be run safely, so the sender must not be told that it was accepted.
         if (verified.hook().verify() == JobHook.Scheme.GITHUB
                 && verified.delivery().label().isEmpty()) {
             return note(

@@ -225,7 +225,7 @@ class EditorIT {
         assertThat(field("Time zone")).hasValue("America/New_York"); // that of the browser
         assertThat(visitor.at("[data-group=targets] .preview"))
                 .containsText("3 nodes match now, and 1 of them runs it.");
-        button("Remove dkron_server").click();
+        button("Remove dkron_node").click();
         button("Add a tag").click();
         visitor.page.keyboard().type("role");
         press("Tab");

@@ -25,7 +25,7 @@ public record PlannedRun(
         Map<String, StepEnd> parents,
         LocalChainRun chain,
         Optional<TaskRequest> task) {
-    private static final Duration TASK_RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
     private static final double RETRY_BACKOFF = 2;
 
@@ -60,12 +60,16 @@ public record PlannedRun(
     }
 
     private Duration retryDelay(int attempt) {
-        Duration first = duration("retry_delay").orElse(task.isPresent() ? TASK_RETRY_DELAY : Duration.ZERO);
-        Duration longest = duration("retry_max_delay").orElse(MAX_RETRY_DELAY);
-        double backoff = declaration.fields().asMap().get("retry_backoff") instanceof Number given
-                ? given.doubleValue()
-                : RETRY_BACKOFF;
-        return Duration.ofNanos((long) Math.min(first.toNanos() * Math.pow(backoff, attempt - 1), longest.toNanos()));
+        Object factor = declaration.fields().asMap().get("retry_backoff");
+        double backoff = factor instanceof Number given ? given.doubleValue() : RETRY_BACKOFF;
+        // As on the server, no default cuts a declared delay or factor.
+        Optional<Duration> delay = duration("retry_delay");
+        boolean grows = factor instanceof Number && backoff > 1 && (backoff != RETRY_BACKOFF || delay.isPresent());
+        Duration first = delay.orElse(task.isPresent() || grows ? FIRST_RETRY_DELAY : Duration.ZERO);
+        long longest = duration("retry_max_delay")
+                .map(Duration::toNanos)
+                .orElse(grows ? Long.MAX_VALUE : Math.max(first.toNanos(), MAX_RETRY_DELAY.toNanos()));
+        return Duration.ofNanos((long) Math.min(first.toNanos() * Math.pow(backoff, attempt - 1), longest));
     }
 
     private Optional<Duration> duration(String field) {

@@ -60,7 +60,7 @@ public enum Broker {
 
     List<ConfigKey> keys() {
         List<ConfigKey> keys = new ArrayList<>(ownKeys());
-        keys.add(key("timeout", "Seconds to wait for the acknowledgement; 30 by default."));
+        keys.add(key("timeout", "Seconds to wait for the acknowledgement. Empty: the job's timeout, or else 30."));
         if (this != GCPPUBSUB) {
             keys.addAll(CallTls.keys());
         }

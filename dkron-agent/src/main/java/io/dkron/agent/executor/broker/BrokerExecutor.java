@@ -68,8 +68,8 @@ public final class BrokerExecutor implements Executor, AutoCloseable {
     public Run start(RunContext context) {
         Map<String, String> config = broker.config(context.order());
         StringBuilder fault = new StringBuilder("timeout ");
-        Optional<Duration> timeout =
-                CallTimeout.parse(config.getOrDefault("timeout", "").strip(), fault::append);
+        Optional<Duration> timeout = CallTimeout.parse(
+                config.getOrDefault("timeout", "").strip(), context.order().timeout(), fault::append);
         if (timeout.isEmpty()) {
             return CallRun.failed(context, fault.toString());
         }

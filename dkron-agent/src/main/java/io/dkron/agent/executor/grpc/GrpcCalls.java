@@ -47,7 +47,7 @@ final class GrpcCalls implements AutoCloseable {
         context.order().payloadInPlaceOf("body").ifPresent(json -> config.put("body", json));
         GrpcJob job;
         try {
-            job = GrpcJob.of(config);
+            job = GrpcJob.of(config, context.order().timeout());
         } catch (BadConfigException e) {
             return CallRun.failed(context, e.getMessage());
         }

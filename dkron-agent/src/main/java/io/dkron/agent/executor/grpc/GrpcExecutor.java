@@ -38,7 +38,7 @@ public final class GrpcExecutor implements Executor, AutoCloseable {
                         "timeout",
                         false,
                         false,
-                        "Seconds to wait for the end of the call; 30 by default, 0 for no limit."),
+                        "Seconds to wait for the end of the call; 0 for no limit. Empty: the job's timeout, or else 30."),
                 new ConfigKey("expectCode", false, false, "The status that is a success, 0 to 16; 0.")));
         keys.addAll(CallTls.keys());
         return List.copyOf(keys);

@@ -42,7 +42,8 @@ record GrpcJob(
     private static final Pattern URL =
             Pattern.compile("((?:\\[[0-9a-fA-F:.]+\\]|[^/:\\[\\]\\s]+):(\\d{1,5}))/([\\w.]+)[/.](\\w+)");
 
-    static GrpcJob of(Map<String, String> config) throws BadConfigException {
+    /** @param jobTimeout the job's own {@code timeout} */
+    static GrpcJob of(Map<String, String> config, Optional<Duration> jobTimeout) throws BadConfigException {
         String url = config.getOrDefault("url", "");
         if (url.isEmpty()) {
             throw new BadConfigException("url is empty");
@@ -57,7 +58,7 @@ record GrpcJob(
                 parts.group(4),
                 body(config.getOrDefault("body", "")),
                 headers(config.getOrDefault("headers", "")),
-                timeout(config.getOrDefault("timeout", "")),
+                timeout(config.getOrDefault("timeout", ""), jobTimeout),
                 code(config.getOrDefault("expectCode", "")),
                 CallTls.of(config));
     }
@@ -97,9 +98,9 @@ record GrpcJob(
         }
     }
 
-    private static Duration timeout(String text) throws BadConfigException {
+    private static Duration timeout(String text, Optional<Duration> jobTimeout) throws BadConfigException {
         StringBuilder fault = new StringBuilder();
-        Optional<Duration> timeout = CallTimeout.parse(text, fault::append);
+        Optional<Duration> timeout = CallTimeout.parse(text, jobTimeout, fault::append);
         if (timeout.isEmpty()) {
             throw new BadConfigException("Invalid timeout: " + fault);
         }

@@ -21,7 +21,7 @@ final class HttpCalls implements AutoCloseable {
         try {
             HttpJob job = context.order().variables().isTask()
                     ? TaskRequests.of(context.order(), context.clock().instant())
-                    : HttpJob.of(context.order().config());
+                    : HttpJob.of(context.order().config(), context.order().timeout());
             CallRun run = new CallRun(context, job.text(), job.timeout());
             new HttpExchange(run, job, transport, matching).begin();
             return run;

@@ -129,8 +129,9 @@ final class HttpExchange {
         public void onHead(Head head) {
             try {
                 Optional<HttpStep> next = step.after(head.status(), head.location());
-                Optional<String> harm = next.filter(any -> isTask())
-                        .flatMap(to -> TaskRequests.harmOfRedirect(step, head.status(), to));
+                Optional<String> harm = job.followsAllRedirects()
+                        ? Optional.empty()
+                        : next.flatMap(to -> step.lossByRedirect(head.status(), to));
                 if (harm.isPresent() && !job.codes().accept(head.status())) {
                     describeRetry(head);
                     run.fail("the redirect " + head.status() + " would " + harm.get()

@@ -50,9 +50,11 @@ public final class HttpExecutor implements Executor, AutoCloseable {
                         "timeout",
                         false,
                         false,
-                        "Seconds to wait for the whole response; 30 by default, 0 for no limit."),
+                        "Seconds to wait for the whole response; 0 for no limit. Empty: the job's timeout, or else 30."),
                 new ConfigKey("expectCode", false, false, "Accepted codes or classes, 200,3xx; empty for any."),
                 new ConfigKey("finalCode", false, false, "Unexpected codes or classes that are not retried, 400,404."),
+                new ConfigKey(
+                        "redirects", false, false, "safe follows no redirect that would lose the request; all does."),
                 new ConfigKey("expectBody", false, false, "RE2 expression that the response must contain."),
                 new ConfigKey(
                         "signingSecret",

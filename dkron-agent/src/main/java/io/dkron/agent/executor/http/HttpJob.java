@@ -28,6 +28,7 @@ import java.util.function.Consumer;
  * @param headers as sent, with what follows from the address
  * @param timeout zero for no limit
  * @param finalCodes unexpected statuses that are not retried
+ * @param followsAllRedirects also those that lose the request; see {@link HttpStep#lossByRedirect}
  * @param expression what must be found in the response
  * @param remarks what the output begins with
  */
@@ -39,13 +40,15 @@ record HttpJob(
         Duration timeout,
         ExpectedCodes codes,
         ExpectedCodes finalCodes,
+        boolean followsAllRedirects,
         Optional<Re2> expression,
         CallTls tls,
         String remarks) {
     private static final int MAX_EXPRESSION_ITEMS = 100_000;
     private static final long MAX_COMPILE_STEPS = 10_000_000;
 
-    static HttpJob of(SortedMap<String, String> config) throws BadConfigException {
+    /** @param jobTimeout the job's own {@code timeout} */
+    static HttpJob of(SortedMap<String, String> config, Optional<Duration> jobTimeout) throws BadConfigException {
         String url = required(config, "url");
         String method = method(required(config, "method"));
         URI address = Urls.parse(url);
@@ -57,8 +60,9 @@ record HttpJob(
         }
         Duration timeout = CallTimeout.parse(
                         config.getOrDefault("timeout", ""),
-                        why -> remarks.append("Warning: timeout ").append(why).append("; 30 seconds are taken\n"))
-                .orElse(CallTimeout.DEFAULT);
+                        jobTimeout,
+                        why -> remarks.append("Warning: timeout ").append(why).append("; it is ignored\n"))
+                .orElse(jobTimeout.orElse(CallTimeout.DEFAULT));
         return new HttpJob(
                 Urls.withoutUser(address),
                 method,
@@ -67,6 +71,7 @@ record HttpJob(
                 timeout,
                 codes(config, "expectCode"),
                 codes(config, "finalCode"),
+                followsAllRedirects(config.getOrDefault("redirects", "")),
                 expression(config.getOrDefault("expectBody", "")),
                 CallTls.of(config),
                 remarks.toString());
@@ -148,6 +153,14 @@ record HttpJob(
         return codes.get();
     }
 
+    private static boolean followsAllRedirects(String text) throws BadConfigException {
+        return switch (text) {
+            case "", "all" -> true;
+            case "safe" -> false;
+            default -> throw new BadConfigException("redirects must be safe or all, not \"" + text + "\"");
+        };
+    }
+
     private static Optional<Re2> expression(String text) throws BadConfigException {
         if (text.isEmpty()) {
             return Optional.empty();
@@ -183,7 +196,17 @@ record HttpJob(
 
     HttpJob withHeaders(List<Header> others) {
         return new HttpJob(
-                url, method, body, List.copyOf(others), timeout, codes, finalCodes, expression, tls, remarks);
+                url,
+                method,
+                body,
+                List.copyOf(others),
+                timeout,
+                codes,
+                finalCodes,
+                followsAllRedirects,
+                expression,
+                tls,
+                remarks);
     }
 
     /** Method and address, fit for messages. */

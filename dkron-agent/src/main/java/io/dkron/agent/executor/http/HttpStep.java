@@ -78,6 +78,20 @@ record HttpStep(URI url, String method, byte[] body, List<Header> headers, int r
                 new HttpStep(target, same ? method : "GET", same ? body : new byte[0], kept.toList(), redirects + 1));
     }
 
+    /**
+     * What following the redirect to {@code next} would do to this request; empty if it arrives whole. The success of a GET, such as
+     * that of a login page, would hide that the request was never processed.
+     */
+    Optional<String> lossByRedirect(int status, HttpStep next) {
+        if (next.body.length < body.length) {
+            return Optional.of("drop the request's body");
+        }
+        boolean moved = status == 301 || status == 302; // 303 says that the request was processed
+        return moved && !method.equals(next.method)
+                ? Optional.of("turn the " + method + " into a GET")
+                : Optional.empty();
+    }
+
     private static boolean is(Header header, Set<String> names) {
         return names.contains(header.name().toLowerCase(Locale.ROOT));
     }

@@ -22,9 +22,10 @@ final class TaskRequests {
         SortedMap<String, String> config = new TreeMap<>(order.config());
         config.merge("method", "POST", (own, fallback) -> own.isBlank() ? fallback : own);
         config.merge("expectCode", "2xx", (own, fallback) -> own.isBlank() ? fallback : own);
+        config.merge("redirects", "safe", (own, fallback) -> own.isBlank() ? fallback : own);
         Optional<String> payload = order.payloadInPlaceOf("body");
         payload.ifPresent(json -> config.put("body", json));
-        HttpJob job = HttpJob.of(config);
+        HttpJob job = HttpJob.of(config, order.timeout());
         if (payload.isPresent() && job.method().matches("(?i)GET|HEAD")) {
             throw new BadConfigException(
                     "method " + job.method() + " cannot send the task's payload: use POST or the like");
@@ -37,20 +38,6 @@ final class TaskRequests {
         headers.removeIf(header -> HttpJob.has(signed, header.name()));
         headers.addAll(signed);
         return job.withHeaders(headers);
-    }
-
-    /**
-     * Why a task must not follow this redirect; empty if it may. The success of a GET, such as that of a login page, would hide
-     * that the task was never delivered.
-     */
-    static Optional<String> harmOfRedirect(HttpStep from, int status, HttpStep to) {
-        if (to.body().length < from.body().length) {
-            return Optional.of("drop the task's body");
-        }
-        boolean moved = status == 301 || status == 302; // 303 says that the request was processed
-        return moved && !from.method().equals(to.method())
-                ? Optional.of("turn the task's " + from.method() + " into a GET")
-                : Optional.empty();
     }
 
     /** No headers if the job has no key. A receiver accepts a request if one of its signatures is valid. */

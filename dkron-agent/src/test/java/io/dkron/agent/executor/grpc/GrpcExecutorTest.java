@@ -207,7 +207,7 @@ class GrpcExecutorTest {
                 "url|HERE/grpc.health.v1.Health/Nothing|service \"grpc.health.v1.Health\" has no method \"Nothing\"",
                 "url|HERE/no.Such/Thing|Failed querying reflection server: ",
                 "url|127.0.0.1:1/a.B/C|Failed querying reflection server: UNAVAILABLE",
-                "timeout|5s|Invalid timeout: must be whole seconds",
+                "timeout|soon|Invalid timeout: must be seconds or a duration",
                 "headers|[\"none\"]|Parsing headers failed: element 1 has no colon",
                 "headers|{}|Parsing headers failed: must be a JSON array",
                 "headers|[\"a-bin: %%%\"]|Parsing headers failed: a-bin",

@@ -195,11 +195,12 @@ class HttpExecutorTest {
 
     @Test
     void aTimeoutThatIsNoNumberIsWarnedOf() {
-        RunReport report = run("/ok", "timeout", "5s");
+        RunReport report = run("/ok", "timeout", "soon");
         assertThat(report.state()).isEqualTo(ExecutionState.SUCCESS);
         assertThat(text(report))
-                .isEqualTo("Warning: timeout must be whole seconds, 0 for no limit, not \"5s\"; 30 seconds are taken\n"
-                        + "ok then");
+                .isEqualTo(
+                        "Warning: timeout must be seconds or a duration such as 10m, 0 for no limit, not \"soon\"; it is ignored\n"
+                                + "ok then");
     }
 
     @Test
@@ -363,6 +364,27 @@ class HttpExecutorTest {
         assertThat(site.last().body()).isEqualTo(method.equals("POST") ? "data" : "");
         assertThat(site.last().headers().containsKey("Content-Type")).isEqualTo(method.equals("POST"));
         assertThat(site.last().headers().get("Authorization")).containsExactly("t");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"301,FAILED,1", "303,FAILED,1", "307,SUCCESS,2"})
+    void safeRedirectsNeverDropTheBody(int code, ExecutionState state, int requests) {
+        site.redirect("/moved", code, "/ok");
+        RunReport report = node.run(order(
+                "http",
+                "url",
+                site.url("/moved"),
+                "method",
+                "POST",
+                "body",
+                "data",
+                "expectCode",
+                "2xx",
+                "redirects",
+                "safe"));
+        assertThat(report.state()).isEqualTo(state);
+        assertThat(site.asked).hasSize(requests);
+        assertThat(site.last().body()).isEqualTo("data");
     }
 
     @Test
@@ -557,6 +579,7 @@ class HttpExecutorTest {
                             "timeout",
                             "expectCode",
                             "finalCode",
+                            "redirects",
                             "expectBody",
                             "signingSecret",
                             "previousSigningSecret",

@@ -95,7 +95,7 @@ class HttpTaskTest {
     void onlyRedirectsThatKeepTheBodyAreFollowed() {
         site.redirect("/moved", 301, "/ok").redirect("/again", 307, "/ok");
 
-        assertThat(task("/moved").error()).contains("the redirect 301 would drop the task's body");
+        assertThat(task("/moved").error()).contains("the redirect 301 would drop the request's body");
         assertThat(task("/moved", "expectCode", "301").state()).isEqualTo(ExecutionState.SUCCESS);
         assertThat(site.asked).extracting(Site.Asked::target).containsOnly("/moved");
         assertThat(task("/again").state()).isEqualTo(ExecutionState.SUCCESS);
@@ -109,10 +109,10 @@ class HttpTaskTest {
         site.redirect("/moved", status, "/ok");
 
         assertThat(node.run(TestNode.task(order("/moved"), "")).error())
-                .contains(status + " would turn the task's POST into a GET");
+                .contains(status + " would turn the POST into a GET");
         assertThat(node.run(TestNode.task(order("/moved", "method", "DELETE"), ""))
                         .error())
-                .contains(status + " would turn the task's DELETE into a GET");
+                .contains(status + " would turn the DELETE into a GET");
         assertThat(node.run(TestNode.task(order("/moved", "expectCode", "3xx"), ""))
                         .state())
                 .isEqualTo(ExecutionState.SUCCESS);

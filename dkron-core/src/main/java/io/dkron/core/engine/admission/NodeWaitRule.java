@@ -11,6 +11,7 @@ import io.dkron.core.queue.RunKind;
 import io.dkron.core.queue.WaitReason;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -70,20 +71,31 @@ final class NodeWaitRule {
     /** How long this instant may wait: as long as it may still run. */
     private Duration longest(JobEntry entry, Instant due) {
         boolean late = context.beforeElection(due);
-        boolean skip = entry.definition().misfire().mode() == Misfire.SKIP || late && context.afterRollback();
-        if (late) {
-            return skip ? Duration.ZERO : context.grace(entry.definition());
+        if (skipsIfLate(entry, due)) {
+            return late ? Duration.ZERO : context.settings().onTime();
         }
-        return skip
-                ? context.settings().onTime()
+        Duration grace = late
+                ? context.grace(entry.definition())
                 : context.maxWait(RunKind.SCHEDULED, WaitReason.NODE_AWAY, entry.definition());
+        Instant instant = due.minus(Jitter.delay(entry.definition()));
+        return Collections.max(List.of(grace, entry.unlimitedGrace().maxDelay(instant)));
+    }
+
+    private boolean skipsIfLate(JobEntry entry, Instant due) {
+        return entry.definition().misfire().mode() == Misfire.SKIP
+                || (context.beforeElection(due) && context.afterRollback());
     }
 
     /** The newest instant whose time is over, where that of the oldest is. */
     private Instant over(JobEntry entry, Instant oldest, Instant now) {
         Instant over = now.minus(longest(entry, oldest));
-        Instant end = (context.beforeElection(oldest) ? earlier(over, context.electedAt()) : over)
-                .minus(Jitter.delay(entry.definition()));
-        return entry.definition().expiresAt().map(e -> earlier(e, end)).orElse(end);
+        Duration delay = Jitter.delay(entry.definition());
+        Instant end = (context.beforeElection(oldest) ? earlier(over, context.electedAt()) : over).minus(delay);
+        Optional<Instant> newest = skipsIfLate(entry, oldest)
+                ? Optional.empty()
+                : entry.unlimitedGrace().newestDue(oldest.minus(delay).plusNanos(1), now.minus(delay));
+        // The newest instant may wait for longer than the oldest, as over a weekend.
+        Instant last = newest.map(kept -> earlier(end, kept.minusNanos(1))).orElse(end);
+        return entry.definition().expiresAt().map(e -> earlier(e, last)).orElse(last);
     }
 }

@@ -284,6 +284,11 @@ public final class Reconciliation {
         if (execution.trigger() != Trigger.SCHEDULE || !context.beforeElection(execution.startedAt())) {
             return false;
         }
+        if (jobs.find(execution.job())
+                .filter(entry -> entry.mayStartLate(execution, now))
+                .isPresent()) {
+            return false;
+        }
         Duration grace = jobs.find(execution.job())
                 .map(entry -> context.grace(entry.definition()))
                 .orElse(context.settings().misfireGrace());

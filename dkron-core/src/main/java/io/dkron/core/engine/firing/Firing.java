@@ -216,7 +216,7 @@ public final class Firing implements LeaderTask {
         MisfirePolicy policy = entry.definition().misfire();
         Instant delayed = now.minus(Jitter.delay(entry.definition()));
         Misfire mode = policy.mode() == Misfire.SKIP && through.isAfter(delayed) ? Misfire.ONCE : policy.mode();
-        Instant oldest = oldest(entry, delayed);
+        Instant oldest = oldest(entry, next, delayed);
         boolean unknown = context.afterRollback() && context.beforeElection(next); // nobody knows which of them ran
         Misfires.Verdict verdict = Misfires.judge(
                 entry.timetable(),
@@ -251,8 +251,14 @@ public final class Firing implements LeaderTask {
      * The oldest instant that may still run late. If the clock was set back and jumps ahead again, as after a start
      * with a wrong time, instants that had a verdict before do not run a second time.
      */
-    private Instant oldest(JobEntry entry, Instant now) {
-        Instant withinGrace = now.minus(context.grace(entry.definition()));
+    private Instant oldest(JobEntry entry, Instant next, Instant now) {
+        Instant usual = now.minus(context.grace(entry.definition()));
+        Instant withinGrace = next.isBefore(usual)
+                ? entry.unlimitedGrace()
+                        .oldestAllowed(next, now)
+                        .filter(usual::isAfter)
+                        .orElse(usual)
+                : usual;
         return entry.state()
                 .clockReset()
                 .map(reset -> reset.lastDue().plusNanos(1))

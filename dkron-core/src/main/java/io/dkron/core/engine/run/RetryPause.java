@@ -50,7 +50,7 @@ public final class RetryPause {
     private static double withoutJitter(RetryPolicy policy, int attempt) {
         double grown = nanos(policy.delay())
                 * Math.min(Double.MAX_VALUE, Math.pow(Math.max(1, policy.backoff()), attempt - 2.0));
-        return policy.maxDelay().isEmpty() ? grown : Math.min(grown, nanos(policy.maxDelay()));
+        return policy.longestDelay().map(max -> Math.min(grown, max.toNanos())).orElse(grown);
     }
 
     /** {@code (floor(log2(d / 500 ms)) + attempt) * 500 ms}, d in whole halves of a second; none below the first. */

@@ -3,6 +3,7 @@ package io.dkron.core.engine.state;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionSummary;
 import io.dkron.core.execution.RunClass;
+import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Footprint;
@@ -16,6 +17,7 @@ import io.dkron.core.job.ParameterValues;
 import io.dkron.core.job.Tally;
 import io.dkron.core.job.Timetable;
 import io.dkron.core.job.Timetable.Span;
+import io.dkron.core.job.UnlimitedGraceRule;
 import io.dkron.core.problem.Validated;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -183,6 +185,19 @@ public final class JobEntry {
 
     public void set(JobState.Builder changed) {
         set(job.with(changed.build()));
+    }
+
+    public UnlimitedGraceRule unlimitedGrace() {
+        return new UnlimitedGraceRule(definition().misfire(), timetable());
+    }
+
+    /** Whether this is a scheduled run that {@link #unlimitedGrace} still lets start. */
+    public boolean mayStartLate(Execution execution, Instant now) {
+        return execution.trigger() == Trigger.SCHEDULE
+                && execution
+                        .scheduledAt()
+                        .filter(due -> unlimitedGrace().allows(due, now))
+                        .isPresent();
     }
 
     public Timetable timetable() {

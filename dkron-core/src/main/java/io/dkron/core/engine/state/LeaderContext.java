@@ -64,7 +64,7 @@ public record LeaderContext(
         return gap == MissedFirings.Reason.MISFIRE;
     }
 
-    /** How late a firing of this job may still run. */
+    /** How late a firing of this job may still run, whatever {@link JobEntry#unlimitedGrace} adds. */
     public Duration grace(JobDefinition job) {
         String own = job.misfire().grace();
         return GoDuration.parse(own)

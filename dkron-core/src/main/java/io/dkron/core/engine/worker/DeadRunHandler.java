@@ -108,13 +108,14 @@ final class DeadRunHandler {
         boolean mayFindWorker = !retired && !run.method.isEmpty();
         boolean waitsHere = !execution.runClass().retriesAsNewRun();
         boolean unlimited = mayFindWorker && waitsHere && execution.repeats() > 0;
+        boolean overdue = !unlimited && !now.isBefore(run.giveUpAt);
         // A deployment is no failure. But a cancelled attempt would cancel its task, while one without a target lets it
         // wait.
-        if (retired && waitsHere) {
+        if (retired && waitsHere && !overdue) {
             String reason = "its method was removed before it started";
             results.end(execution, ExecutionState.CANCELLED, Reason.CANCELLED, reason, false, now);
             writes.endStep();
-        } else if (retired || (!unlimited && !now.isBefore(run.giveUpAt))) {
+        } else if (retired || (overdue && !entry.mayStartLate(execution, now))) {
             String reason = "no worker of the application " + app.name + " has the job's method";
             fail(execution, Reason.NO_TARGET, reason, mayFindWorker && execution.trigger() != Trigger.SCHEDULE, now);
         } else {

@@ -16,6 +16,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
+import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
@@ -36,7 +37,7 @@ import java.util.function.Function;
 /**
  * Brings an application's jobs in line with a deployment. Beside each job it stores the declaration that it applied last,
  * and writes only the fields in which the new one differs. Each job is a step of its own, and applying a deployment again
- * completes it.
+ * completes it. The stored declaration lacks the {@link SafeDefaults}, so they never replace what an existing job has.
  */
 public final class JobDeclarer {
     private final Jobs jobs;
@@ -167,8 +168,9 @@ public final class JobDeclarer {
         JobDefinition merged;
         try {
             merged = stored.map(job -> merged(job, before, declared))
-                    .map(job -> job.equals(declared) ? job : checked(job)) // the declaration was checked on arrival
-                    .orElse(declared);
+                    // The declaration was checked on arrival.
+                    .map(job -> job.equals(SafeDefaults.apply(declared)) ? job : checked(job))
+                    .orElseGet(() -> SafeDefaults.apply(declared));
         } catch (InvalidInputException e) {
             return Optional.of(text(e.problems().get(0)));
         }
@@ -193,7 +195,12 @@ public final class JobDeclarer {
         JobDefinition base = before.orElseGet(
                 () -> JobDefinition.named(stored.name().value()).build());
         JobDefinition.Builder merged = stored.with();
-        JobFields.all().forEach(field -> copyIfChanged(field, base, declared, merged));
+        JobDefinition safe = SafeDefaults.apply(declared);
+        for (JobField<?> field : JobFields.all()) {
+            if (!base.get(field).equals(declared.get(field))) {
+                copy(field, safe, merged);
+            }
+        }
         return WorkerTarget.withRetired(merged.build(), false);
     }
 
@@ -204,11 +211,8 @@ public final class JobDeclarer {
                 .definition();
     }
 
-    private static <T> void copyIfChanged(
-            JobField<T> field, JobDefinition before, JobDefinition declared, JobDefinition.Builder job) {
-        if (!before.get(field).equals(declared.get(field))) {
-            job.set(field, declared.get(field));
-        }
+    private static <T> void copy(JobField<T> field, JobDefinition from, JobDefinition.Builder to) {
+        to.set(field, from.get(field));
     }
 
     private Optional<String> refusal(

@@ -1,6 +1,7 @@
 package io.dkron.jaxrs.api.cluster;
 
 import io.dkron.core.access.Role;
+import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.json.JsonOut;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
@@ -15,6 +16,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import java.util.List;
+import java.util.Map;
 
 /** The installed executors and processors, with a description of their settings for forms. */
 @Path("v1")
@@ -61,6 +63,12 @@ public class InstalledResource {
                         .endObject());
         json.endArray().name("members").startArray();
         installed.members().forEach(json::text);
-        json.endArray().endObject();
+        json.endArray();
+        Object initial =
+                SafeDefaults.apply(Map.of("executor", installed.name())).get("executor_config");
+        if (initial != null) {
+            json.name("initial").value(initial);
+        }
+        json.endObject();
     }
 }

@@ -5,6 +5,7 @@ import io.dkron.core.job.ComputedField;
 import io.dkron.core.job.FieldGroup;
 import io.dkron.core.job.JobField;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.job.ValueSchema;
 import io.dkron.core.json.JsonOut;
 import io.dkron.jaxrs.access.Needs;
@@ -16,6 +17,7 @@ import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
+import java.util.Map;
 
 /** The table of job fields, from which the editor and other forms are built. */
 @Path("v1/job-fields")
@@ -38,7 +40,8 @@ public class JobFieldsResource {
         for (ComputedField field : ComputedField.values()) {
             json.text(field.jsonName());
         }
-        json.endArray().endObject();
+        json.endArray().name("initial").value(SafeDefaults.apply(Map.of()));
+        json.endObject();
     }
 
     private static void field(JsonOut json, JobField<?> field) {

@@ -489,6 +489,7 @@ components:
           items: {$ref: '#/components/schemas/JobField'}
           description: what a client can set, in the order of a response
         computed: {type: array, items: {type: string}, description: names of the fields that the server computes}
+        initial: {type: object, additionalProperties: true, description: the safe values that a form gives a new job}
 
     JobField:
       type: object
@@ -609,6 +610,10 @@ components:
               secret: {type: boolean, description: its value is masked everywhere except in the job itself}
               text: {type: string, description: what it means}
         members: {type: array, description: names of the live members that have it, items: {type: string}}
+        initial:
+          type: object
+          additionalProperties: {type: string}
+          description: the safe values that a form gives a new configuration; omitted if there are none
 
     Validation:
       type: object

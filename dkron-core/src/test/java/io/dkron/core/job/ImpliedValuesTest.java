@@ -1,0 +1,51 @@
+package io.dkron.core.job;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.json.Profile;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** No default cuts a value that the job states. */
+class ImpliedValuesTest {
+    private static final JobJson.Reading READING = JobJson.Reading.of(Profile.V4, name -> false);
+
+    private static JobDefinition parse(String fields) {
+        String json = "{'name':'a','schedule':'@manually'," + fields + "}";
+        return JobJson.parse(json.replace('\'', '"').getBytes(UTF_8), READING).definition();
+    }
+
+    @Test
+    void aLongDelayRaisesOnlyTheDefaultMaximum() {
+        assertThat(parse("'retry_delay':'5m'").retry().longestDelay()).contains(Duration.ofMinutes(5));
+        assertThat(parse("'retry_delay':'5s'").retry().longestDelay()).contains(Duration.ofMinutes(1));
+        assertThat(parse("'retry_delay':'5m','retry_max_delay':'2m'").retry().longestDelay())
+                .contains(Duration.ofMinutes(2));
+    }
+
+    @Test
+    void aStatedFactorHasADelayToMultiplyAndRoomToGrow() {
+        assertThat(parse("'retry_delay':'1m','retry_backoff':2").retry().longestDelay())
+                .isEmpty();
+        assertThat(parse("'retry_backoff':3").retry().delay()).isEqualTo("1s");
+        assertThat(parse("'retry_backoff':3,'retry_max_delay':'60s'").retry().longestDelay())
+                .contains(Duration.ofMinutes(1));
+    }
+
+    @Test
+    void theQueueHasRoomForTheLateRunsThatTheJobAsksFor() {
+        String job = "'misfire':'all','misfire_limit':500,'overlap':'queue'";
+        assertThat(parse(job).get(JobFields.QUEUE_LIMIT)).isEqualTo(500);
+        assertThat(parse(job + ",'queue_limit':20").get(JobFields.QUEUE_LIMIT)).isEqualTo(20);
+    }
+
+    @Test
+    void aJobThatAClientSendsBackIsUnchanged() {
+        JobDefinition job = parse("'retries':3");
+        byte[] shown = JobJson.write(new Job(job, JobState.created("", Instant.EPOCH)), List.of(), Profile.V4);
+        assertThat(JobJson.parse(shown, READING).definition()).isEqualTo(job);
+    }
+}
