@@ -9,12 +9,14 @@ import io.dkron.core.schedule.DayRules;
 import io.dkron.core.schedule.Every;
 import io.dkron.core.schedule.JobZone;
 import io.dkron.core.schedule.Manual;
+import io.dkron.core.schedule.PinnedRun;
 import io.dkron.core.schedule.Schedule;
 import io.dkron.core.schedule.ScheduleParser;
 import io.dkron.core.schedule.ScheduleParser.FiveFields;
 import io.dkron.core.schedule.WorkCalendar;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -79,6 +81,13 @@ public final class ScheduleTimetables implements Timetable.Factory {
     }
 
     private record Bound(BoundSchedule schedule, Optional<CalendarSchedule> onDays) implements Timetable {
+        @Override
+        public Timetable with(List<PinnedRun> pinned) {
+            CalendarSchedule byRules =
+                    onDays.orElseGet(() -> new CalendarSchedule(schedule, DayRules.NONE, Map.of(), Instant.EPOCH));
+            return new Bound(schedule, Optional.of(byRules.with(pinned)));
+        }
+
         @Override
         public ZoneId zone() {
             return schedule.zone();

@@ -5,6 +5,7 @@ import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.Problems;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -30,7 +31,7 @@ public record FormerSchedule(String schedule, String timezone, Instant anchor, I
     public Job applyTo(Job job) {
         return new Job(
                 job.definition().with().schedule(schedule).timezone(timezone).build(),
-                job.state().with().anchor(anchor).build());
+                job.state().with().anchor(anchor).pinned(List.of()).build());
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problems;
+import io.dkron.core.schedule.PinnedRun;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,7 +49,8 @@ final class JobRecord {
             "missed",
             "tally",
             "watch",
-            "former_schedules");
+            "former_schedules",
+            "pinned_runs");
 
     private static final String PACKED = "packed_";
     private static final Set<String> KNOWN = known();
@@ -97,6 +99,15 @@ final class JobRecord {
         if (!s.formerSchedules().isEmpty()) {
             json.name("former_schedules").startArray();
             s.formerSchedules().forEach(former -> former.write(json));
+            json.endArray();
+        }
+        if (!s.pinned().isEmpty()) {
+            json.name("pinned_runs").startArray();
+            s.pinned().forEach(pin -> {
+                json.startObject().time("scheduled", pin.scheduled());
+                pin.runsAt().ifPresent(at -> json.time("runs_at", at));
+                json.endObject();
+            });
             json.endArray();
         }
         groups(json, "recent", s.recent(), packed);
@@ -181,7 +192,17 @@ final class JobRecord {
                 tally(in),
                 in.object("watch").map(JobWatch::read).orElse(JobWatch.NONE),
                 in.list("former_schedules").stream().map(FormerSchedule::read).toList(),
+                in.list("pinned_runs").stream().map(JobRecord::pinnedRun).toList(),
                 unknown);
+    }
+
+    private static PinnedRun pinnedRun(Object stored) {
+        Map<String, Object> fields = Json.object(stored);
+        Problems wrong = new Problems();
+        JsonFields in = new JsonFields(fields, fields.keySet(), "", wrong);
+        PinnedRun pin = new PinnedRun(in.time("scheduled").orElse(Instant.EPOCH), in.time("runs_at"));
+        wrong.orThrow();
+        return pin;
     }
 
     private static Tally tally(JsonFields in) {

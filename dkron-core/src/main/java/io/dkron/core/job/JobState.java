@@ -1,5 +1,6 @@
 package io.dkron.core.job;
 
+import io.dkron.core.schedule.PinnedRun;
 import io.dkron.core.time.InputLimits;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
  * @param missedCount number of missed firings
  * @param skippedCount number of firings skipped by {@code forbid}
  * @param formerSchedules oldest first; kept only for a first job above a join by period or round
+ * @param pinned the runs that the last edit of its calendars or day rules would have repeated or lost
  * @param unknown fields of the stored record that this version does not know, as JSON by name; they are kept when the
  *     job is stored again
  */
@@ -67,6 +69,7 @@ public record JobState(
         Tally tally,
         JobWatch watch,
         List<FormerSchedule> formerSchedules,
+        List<PinnedRun> pinned,
         SortedMap<String, String> unknown) {
     /** How many groups each list keeps. */
     public static final int MAX_RECENT = 20;
@@ -88,6 +91,7 @@ public record JobState(
         reruns = reruns.isEmpty() ? List.of() : RecentGroups.of(reruns);
         missed = List.copyOf(missed);
         formerSchedules = List.copyOf(formerSchedules);
+        pinned = List.copyOf(pinned);
         unknown = unknown.isEmpty()
                 ? Collections.emptySortedMap()
                 : Collections.unmodifiableSortedMap(new TreeMap<>(unknown));
@@ -124,6 +128,7 @@ public record JobState(
                 List.of(),
                 Tally.NONE,
                 JobWatch.NONE,
+                List.of(),
                 List.of(),
                 Collections.emptySortedMap());
     }
@@ -184,6 +189,7 @@ public record JobState(
         private Tally tally;
         private JobWatch watch;
         private List<FormerSchedule> formerSchedules;
+        private List<PinnedRun> pinned;
         private final SortedMap<String, String> unknown;
 
         private Builder(JobState from) {
@@ -214,6 +220,7 @@ public record JobState(
             tally = from.tally;
             watch = from.watch;
             formerSchedules = from.formerSchedules;
+            pinned = from.pinned;
             unknown = from.unknown;
         }
 
@@ -366,6 +373,11 @@ public record JobState(
             return this;
         }
 
+        public Builder pinned(List<PinnedRun> value) {
+            pinned = value;
+            return this;
+        }
+
         public JobState build() {
             return new JobState(
                     uid,
@@ -395,6 +407,7 @@ public record JobState(
                     tally,
                     watch,
                     formerSchedules,
+                    pinned,
                     unknown);
         }
     }

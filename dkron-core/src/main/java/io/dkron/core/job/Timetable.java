@@ -1,9 +1,11 @@
 package io.dkron.core.job;
 
+import io.dkron.core.schedule.PinnedRun;
 import io.dkron.core.schedule.WorkCalendar;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -50,6 +52,11 @@ public interface Timetable {
                 .filter(at -> definition.expiresAt().map(e -> !at.isAfter(e)).orElse(true));
     }
 
+    /** The same timetable with a job's {@link JobState#pinned} runs. */
+    default Timetable with(List<PinnedRun> pinned) {
+        return this;
+    }
+
     /** The zone of its times of day. */
     ZoneId zone();
 
@@ -82,7 +89,15 @@ public interface Timetable {
          */
         Timetable of(JobDefinition job, Instant anchor, Map<String, WorkCalendar> calendars);
 
-        /** The same where there are no calendars. */
+        /** The timetable of a stored job, which includes its pinned runs. */
+        default Timetable of(Job job, Map<String, WorkCalendar> calendars) {
+            Timetable byRules = of(job.definition(), job.state().anchor(), calendars);
+            return job.state().pinned().isEmpty()
+                    ? byRules
+                    : byRules.with(job.state().pinned());
+        }
+
+        /** The timetable of a job where there are no calendars. */
         default Timetable of(JobDefinition job, Instant anchor) {
             return of(job, anchor, Map.of());
         }

@@ -9,17 +9,20 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneOffsetTransition;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The firings of a schedule under a job's {@link DayRules}. Pure, immutable. */
 public final class CalendarSchedule {
     private static final Duration LOOK_AHEAD = Duration.ofDays(8 * 366 + 2);
-    private static final int FARTHEST_MOVE = 366; // days
+    static final int FARTHEST_MOVE = 366; // days
 
     /** More than the days and ranges of a job's calendars can have; only dozens of daily windows reach it. */
     private static final int MAX_SKIPPED_STRETCHES = 60_000;
@@ -31,6 +34,7 @@ public final class CalendarSchedule {
     private final List<WorkCalendar> only;
     private final List<WorkCalendar> all;
     private final LocalDate firstDay;
+    private final Map<Instant, PinnedRun> pins; // by their scheduled instants
 
     /**
      * @param calendars by name; one that is missing lists nothing
@@ -44,6 +48,24 @@ public final class CalendarSchedule {
         only = found(rules.only(), calendars);
         all = found(rules.calendars(), calendars);
         firstDay = LocalDate.ofInstant(start, zone);
+        pins = Map.of();
+    }
+
+    private CalendarSchedule(CalendarSchedule from, List<PinnedRun> pinned) {
+        plain = from.plain;
+        rules = from.rules;
+        zone = from.zone;
+        exclude = from.exclude;
+        only = from.only;
+        all = from.all;
+        firstDay = from.firstDay;
+        pins = pinned.stream()
+                .collect(Collectors.toUnmodifiableMap(PinnedRun::scheduled, pin -> pin, (first, second) -> second));
+    }
+
+    /** The same schedule, in which these runs take place as they say, whatever the calendars list. */
+    public CalendarSchedule with(List<PinnedRun> pinned) {
+        return new CalendarSchedule(this, pinned);
     }
 
     private static List<WorkCalendar> found(List<String> names, Map<String, WorkCalendar> calendars) {
@@ -52,13 +74,30 @@ public final class CalendarSchedule {
 
     /** The first firing strictly after that instant; empty if there is none within 8 years of the schedule's own next. */
     public Optional<Instant> next(Instant after) {
+        Optional<Instant> byRules = nextByRules(after);
+        return pins.isEmpty()
+                ? byRules
+                : Stream.concat(byRules.stream(), pins().stream().flatMap(pin -> pin.runsAt().stream()))
+                        .filter(after::isBefore)
+                        .min(Instant::compareTo);
+    }
+
+    private Optional<Instant> nextUnpinned(Instant after) {
         Optional<Instant> own = plain.next(after);
+        while (own.isPresent() && isPinned(own.get())) {
+            own = plain.next(own.get());
+        }
+        return own;
+    }
+
+    private Optional<Instant> nextByRules(Instant after) {
+        Optional<Instant> own = nextUnpinned(after);
         Instant last = own.orElse(after).plus(LOOK_AHEAD);
         for (int skipped = 0; own.isPresent() && !counts(own.get()); skipped++) {
             if (skipped == MAX_SKIPPED_STRETCHES) {
                 return moves() ? nextMoved(after, own.get()) : Optional.empty();
             }
-            own = plain.next(nextEdge(own.get()).minusNanos(1)).filter(last::isAfter);
+            own = nextUnpinned(nextEdge(own.get()).minusNanos(1)).filter(last::isAfter);
         }
         Optional<Instant> moved = moves() ? nextMoved(after, own.orElse(last)) : Optional.empty();
         return moved.isPresent() ? moved : own;
@@ -71,7 +110,7 @@ public final class CalendarSchedule {
         Instant newest = after;
         for (Optional<Instant> at = first; at.isPresent() && !at.get().isAfter(until); at = next(newest)) {
             Instant end = Collections.min(List.of(until, nextEdge(at.get()).minusNanos(1)));
-            BoundSchedule.Due stretch = moves()
+            BoundSchedule.Due stretch = moves() || !pins.isEmpty()
                     ? new BoundSchedule.Due(1, at.get(), at.get())
                     : plain.due(at.get().minusNanos(1), end).orElseThrow();
             count += stretch.count();
@@ -82,8 +121,15 @@ public final class CalendarSchedule {
 
     /** The nearest day from which a firing moved to that instant; empty if the schedule fires there anyway. */
     public Optional<LocalDate> movedFrom(Instant firing) {
-        if (!moves() || counts(firing) && plain.next(firing.minusNanos(1)).equals(Optional.of(firing))) {
+        if (counts(firing) && nextUnpinned(firing.minusNanos(1)).equals(Optional.of(firing))) {
             return Optional.empty();
+        }
+        Optional<Instant> pinned = pins().stream()
+                .filter(pin -> pin.runsAt().equals(Optional.of(firing)))
+                .map(PinnedRun::scheduled)
+                .max(Instant::compareTo);
+        if (pinned.isPresent() || !moves()) {
+            return pinned.filter(at -> !at.equals(firing)).map(at -> LocalDate.ofInstant(at, zone));
         }
         LocalDate day = LocalDate.ofInstant(firing, zone);
         return masks().times().stream()
@@ -105,7 +151,54 @@ public final class CalendarSchedule {
         return listing.isEmpty() ? rules.only() : listing;
     }
 
-    private boolean moves() {
+    /** When the schedule's instant at this local time runs; empty if it is skipped, or is merged into a regular run. */
+    Optional<Instant> runOf(LocalDateTime time) {
+        Instant at = instant(time);
+        PinnedRun pin = pins.get(at);
+        if (pin != null) {
+            return pin.runsAt();
+        }
+        if (!isScheduled(time.toLocalDate())) {
+            return Optional.empty();
+        }
+        if (isFree(at) || !moves()) {
+            return Optional.of(at).filter(this::isFree);
+        }
+        int step = rules.onExcluded() == DayRules.OnExcluded.AFTER ? 1 : -1;
+        return nearestFree(time.plusDays(step), step)
+                .filter(target -> !isScheduled(target.toLocalDate()) || isPinned(instant(target)))
+                .map(this::instant);
+    }
+
+    /** That time if it is free, or else the first free one in steps of so many days. */
+    Optional<LocalDateTime> nearestFree(LocalDateTime from, int step) {
+        return Stream.iterate(from, time -> time.plusDays(step))
+                .limit(FARTHEST_MOVE)
+                .filter(time -> isFree(instant(time)))
+                .findFirst();
+    }
+
+    boolean isScheduled(LocalDate day) {
+        return masks().hasDay(day.toEpochDay()) && isInWeek(day) && !day.isBefore(firstDay);
+    }
+
+    boolean isPinned(Instant scheduled) {
+        return pins.containsKey(scheduled);
+    }
+
+    Collection<PinnedRun> pins() {
+        return pins.values();
+    }
+
+    ZoneId zone() {
+        return zone;
+    }
+
+    List<LocalTime> times() {
+        return masks().times();
+    }
+
+    boolean moves() {
         return rules.onExcluded() != DayRules.OnExcluded.SKIP && !all.isEmpty() && DayRules.canMove(plain.schedule());
     }
 
@@ -147,7 +240,11 @@ public final class CalendarSchedule {
                 Math.abs(days) <= FARTHEST_MOVE && !isFree(instant(target.plusDays(days)));
                 days += step) {
             LocalDate day = target.toLocalDate().plusDays(days);
-            if (masks().hasDay(day.toEpochDay()) && isInWeek(day) && !day.isBefore(firstDay)) {
+            boolean pinned = isPinned(instant(target.plusDays(days)));
+            if (pinned && step < 0) {
+                return Optional.empty(); // the older runs were decided before that one
+            }
+            if (!pinned && isScheduled(day)) {
                 return Optional.of(day);
             }
         }
@@ -155,7 +252,7 @@ public final class CalendarSchedule {
     }
 
     /** As for a fixed {@link Cron}: a skipped time is the end of its gap, a repeated one its first pass. */
-    private Instant instant(LocalDateTime time) {
+    Instant instant(LocalDateTime time) {
         ZoneOffsetTransition change = zone.getRules().getTransition(time);
         return change != null && change.isGap()
                 ? change.getInstant()
@@ -173,7 +270,7 @@ public final class CalendarSchedule {
                         == 0;
     }
 
-    private boolean isFree(Instant at) {
+    boolean isFree(Instant at) {
         long second = at.getEpochSecond();
         Predicate<WorkCalendar> lists = calendar -> calendar.lists(second, zone);
         return exclude.stream().noneMatch(lists)

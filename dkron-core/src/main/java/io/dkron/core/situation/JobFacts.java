@@ -122,7 +122,7 @@ public record JobFacts(
     }
 
     Timetable timetable(Job job) {
-        return SCHEDULES.of(job.definition(), job.state().anchor(), calendars);
+        return SCHEDULES.of(job, calendars);
     }
 
     /** @param queued the runs in the queue; without them, such an instant keeps its earlier verdict */

@@ -13,6 +13,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.schedule.BoundSchedule;
 import io.dkron.core.schedule.DayRules;
 import io.dkron.core.schedule.Every;
+import io.dkron.core.schedule.PinnedRun;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -103,6 +104,17 @@ record ScheduleExplainer(JobFacts facts, TimeFormatter times, JobArchive archive
 
     /** @param changed whether a calendar is known to have changed since */
     private SituationReason excluded(Job then, Instant at, String head, Predicate<String> changed) {
+        Optional<PinnedRun> pinned = then.state().pinned().stream()
+                .filter(pin -> pin.scheduled().equals(at))
+                .findFirst();
+        if (pinned.isPresent()) {
+            String outcome = pinned.get()
+                    .runsAt()
+                    .map(run -> "its run was moved to " + times.format(then, run))
+                    .orElse("it was skipped");
+            return new SituationReason(
+                    EXCLUDED, "calendar", head + outcome + ", and the job's calendars have changed.");
+        }
         DayRules rules = then.definition().days();
         List<String> calendars = ScheduleTimetables.onDays(then.definition(), plain(then), facts.calendars())
                 .excludedBy(at);

@@ -11,11 +11,16 @@ import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.store.Limits;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CalendarsTest {
     private final Bench bench = Bench.led(new Limits(32, 256 << 10, 128 << 10));
@@ -54,6 +59,158 @@ class CalendarsTest {
         assertThat(next("a")).startsWith("2026-03-03");
         assertThat(bench.orders).isEmpty();
         assertThat(bench.job("a").state().missedCount()).isZero();
+    }
+
+    /** It is due on the 3rd of each month at 09:00. The bench starts on 1 March at 10:00. */
+    private static JobDefinition.Builder monthly(DayRules.OnExcluded move) {
+        return Bench.manual("pay").schedule("0 0 9 3 * *").days(new DayRules(List.of("c"), List.of(), move, 1));
+    }
+
+    private void passUntilNoonOf(int day) {
+        Instant noon = Instant.parse("2026-03-01T12:00:00Z").plus(Duration.ofDays(day - 1L));
+        while (bench.now.isBefore(noon)) {
+            bench.pass(Duration.ofHours(1));
+            bench.finishAll(ExecutionState.SUCCESS);
+        }
+    }
+
+    /** The days on which it has run by 9 March, under a new leader. */
+    private List<String> paidInMarch() {
+        bench.restart(Reason.NO_LEADER);
+        passUntilNoonOf(9);
+        assertThat(next("pay")).startsWith("2026-04-03");
+        assertThat(bench.job("pay").state().missedCount()).isZero();
+        return bench.executions("pay").stream()
+                .map(run -> run.scheduledAt().orElseThrow().toString().substring(5, 10))
+                .toList();
+    }
+
+    @Test
+    void p18ExcludingADayAfterItsRunDoesNotRepeatIt() {
+        set();
+        bench.save(monthly(DayRules.OnExcluded.AFTER));
+        passUntilNoonOf(3);
+        set("03-03");
+        set("03-03", "03-04");
+
+        assertThat(paidInMarch()).containsExactly("03-03");
+    }
+
+    @Test
+    void p18ExtendingTheHolidayAfterAMovedRunDoesNotRepeatIt() {
+        set("03-03");
+        bench.save(monthly(DayRules.OnExcluded.AFTER));
+        passUntilNoonOf(4);
+        set("03-03", "03-04");
+
+        assertThat(paidInMarch()).containsExactly("03-04");
+    }
+
+    @Test
+    void p18FreeingADayDoesNotRepeatARunThatWasEarly() {
+        set("03-03");
+        bench.save(monthly(DayRules.OnExcluded.BEFORE));
+        passUntilNoonOf(2);
+        set();
+
+        assertThat(paidInMarch()).containsExactly("03-02");
+    }
+
+    @Test
+    void p18EditsOfTheJobDoNotRepeatARunThatWasEarly() {
+        set("03-03");
+        bench.save(monthly(DayRules.OnExcluded.BEFORE));
+        passUntilNoonOf(2);
+        bench.save(monthly(DayRules.OnExcluded.SKIP));
+        bench.save(monthly(DayRules.OnExcluded.AFTER));
+        bench.save(monthly(DayRules.OnExcluded.SKIP).days(DayRules.NONE));
+
+        assertThat(paidInMarch()).containsExactly("03-02");
+    }
+
+    @Test
+    void p18APostponedRunWhoseDayIsFreedRunsOnTheNextFreeDay() {
+        set("03-03", "03-04", "03-05", "03-06");
+        bench.save(monthly(DayRules.OnExcluded.AFTER));
+        passUntilNoonOf(4);
+        set();
+
+        assertThat(paidInMarch()).containsExactly("03-05");
+    }
+
+    @Test
+    void p18ARunThatCanNoLongerBeEarlyRunsOnTheNextFreeDay() {
+        set();
+        bench.save(monthly(DayRules.OnExcluded.BEFORE));
+        passUntilNoonOf(2);
+        set("03-03");
+
+        assertThat(paidInMarch()).containsExactly("03-04");
+    }
+
+    @Test
+    void p18UndoingAnEditPutsTheRunBackOnItsDay() {
+        set();
+        bench.save(monthly(DayRules.OnExcluded.BEFORE));
+        passUntilNoonOf(1);
+        set("03-02", "03-03");
+        assertThat(next("pay")).startsWith("2026-03-04");
+        set();
+
+        assertThat(paidInMarch()).containsExactly("03-03");
+    }
+
+    @Test
+    void p18AJobThatWasCreatedAfterItsEarlyDayHasNotRun() {
+        set("03-02", "03-03");
+        bench.save(monthly(DayRules.OnExcluded.BEFORE));
+        set("03-02", "03-03", "03-04");
+        set();
+
+        assertThat(paidInMarch()).containsExactly("03-03");
+    }
+
+    /** Only Monday to Friday are ever excluded, so the run for a Wednesday stays between Sunday and Saturday. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void p18EachWeekHasOneRunWhateverIsEdited(long seed) {
+        Random random = new Random(seed);
+        List<String> weekdays = List.of("MON", "TUE", "WED", "THU", "FRI");
+        Instant end = Instant.parse("2026-03-08T00:00:00Z").plus(Duration.ofDays(7 * 30));
+        List<Long> weeks = new ArrayList<>();
+        set();
+        bench.save(monthly(DayRules.OnExcluded.AFTER).schedule("0 0 9 * * WED"));
+
+        bench.pass(Duration.ofHours(11));
+        while (bench.now.isBefore(end)) { // at 09:00 and at 21:00
+            bench.orders.forEach(order -> weeks.add(
+                    Duration.between(Bench.START.minusSeconds(7200), bench.now).toDays() / 7));
+            bench.finishAll(ExecutionState.SUCCESS);
+            if (random.nextInt(4) == 0) {
+                DayRules.OnExcluded move =
+                        random.nextBoolean() ? DayRules.OnExcluded.AFTER : DayRules.OnExcluded.BEFORE;
+                bench.save(monthly(move).schedule("0 0 9 * * WED"));
+            } else {
+                List<String> closed =
+                        weekdays.stream().filter(day -> random.nextInt(3) > 0).toList();
+                WorkCalendar calendar = WorkCalendar.of("c", Map.of("weekdays", closed));
+                bench.step(EngineSamples.changeCalendar(
+                        bench.now, bench.request(), "c", Optional.of(calendar), Condition.NONE));
+            }
+            bench.pass(Duration.ofHours(12));
+        }
+
+        assertThat(weeks).startsWith(LongStream.rangeClosed(0, 30).boxed().toArray(Long[]::new));
+    }
+
+    @Test
+    void aDailyJobRunsOnADayThatIsFreedAfterItsRunWasMerged() {
+        set("03-03");
+        bench.save(daily("a").set(JobFields.ON_EXCLUDED, DayRules.OnExcluded.BEFORE));
+        passUntilNoonOf(2);
+        set();
+
+        assertThat(next("a")).startsWith("2026-03-03");
     }
 
     @Test

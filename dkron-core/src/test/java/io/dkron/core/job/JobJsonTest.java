@@ -10,6 +10,7 @@ import io.dkron.core.json.Profile;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.schedule.PinnedRun;
 import io.dkron.core.testing.Seeds;
 import io.dkron.core.time.GoDuration;
 import java.io.ByteArrayInputStream;
@@ -724,6 +725,7 @@ class JobJsonTest {
                     JobWatch.NONE,
                     time().map(at -> new FormerSchedule("0 0 2 * * *", "Asia/Tokyo", Instant.EPOCH, at)).stream()
                             .toList(),
+                    time().map(at -> new PinnedRun(at, time())).stream().toList(),
                     java.util.Collections.emptySortedMap());
         }
 

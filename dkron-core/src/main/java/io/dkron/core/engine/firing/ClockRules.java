@@ -90,7 +90,7 @@ public record ClockRules(Duration step, Instant now, long term) {
                 lastDue.filter(now::isBefore).orElse(now));
         return changed.anchor(anchor)
                 .lastDue(lastDue)
-                .next(jobs.nextFiring(job.definition(), anchor, after))
+                .next(jobs.nextFiring(job.with(job.state().with().anchor(anchor).build()), after))
                 .build();
     }
 

@@ -7,6 +7,7 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.firing.ClockRules;
 import io.dkron.core.engine.firing.Firing;
+import io.dkron.core.engine.firing.RunPinner;
 import io.dkron.core.engine.run.LostNodes;
 import io.dkron.core.engine.run.Outputs;
 import io.dkron.core.engine.run.Results;
@@ -27,6 +28,7 @@ import io.dkron.core.job.Lineage;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.schedule.At;
+import io.dkron.core.schedule.PinnedRun;
 import io.dkron.core.store.Codec;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -147,7 +149,7 @@ public final class Saving {
         if (stored.isEmpty()) {
             JobState state = JobState.created(uids.get(), now.truncatedTo(ChronoUnit.SECONDS));
             long numbers = removal.lastNumber(definition.name());
-            Optional<Instant> next = findNext ? jobs.nextFiring(definition, state.anchor(), now) : Optional.empty();
+            Optional<Instant> next = findNext ? jobs.nextFiring(new Job(definition, state), now) : Optional.empty();
             return new Job(
                     definition, state.with().lastNumber(numbers).next(next).build());
         }
@@ -156,11 +158,14 @@ public final class Saving {
         Instant anchor = startsAnew(old, definition, state) ? now.truncatedTo(ChronoUnit.SECONDS) : state.anchor();
         Optional<Instant> next = state.next();
         Optional<Instant> lastDue = state.lastDue();
+        List<PinnedRun> pinned = state.pinned();
         if (retimed(old, definition)) {
-            lastDue = lastDue.filter(due -> ClockRules.blocks(jobs.timetable(definition, anchor), due, now));
+            pinned = new RunPinner(jobs).afterSave(stored.get(), definition, now);
+            Job edited = new Job(
+                    definition, state.with().anchor(anchor).pinned(pinned).build());
+            lastDue = lastDue.filter(due -> ClockRules.blocks(jobs.timetable(edited), due, now));
             next = findNext
-                    ? jobs.nextFiring(
-                            definition, anchor, lastDue.filter(now::isBefore).orElse(now))
+                    ? jobs.nextFiring(edited, lastDue.filter(now::isBefore).orElse(now))
                     : Optional.empty();
         }
         return new Job(
@@ -173,6 +178,7 @@ public final class Saving {
                                         ? state.watch().forgiven()
                                         : state.watch())
                         .lastDue(lastDue)
+                        .pinned(pinned)
                         .next(next)
                         .build());
     }

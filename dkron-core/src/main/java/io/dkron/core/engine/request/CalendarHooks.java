@@ -1,16 +1,22 @@
 package io.dkron.core.engine.request;
 
 import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.firing.Firing;
+import io.dkron.core.engine.firing.RunPinner;
 import io.dkron.core.engine.run.ScheduleChangeRecorder;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.kind.RecordChange;
 import io.dkron.core.kind.StoredKind;
+import io.dkron.core.schedule.PinnedRun;
 import io.dkron.core.schedule.WorkCalendar;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Moves the next firings of jobs when their calendar changes. */
 public record CalendarHooks(Writes writes, Jobs jobs, Firing firing) implements RecordHooks<WorkCalendar> {
@@ -20,17 +26,30 @@ public record CalendarHooks(Writes writes, Jobs jobs, Firing firing) implements 
     }
 
     @Override
-    public void apply(Runnable write, List<JobEntry> users, Instant now) {
+    public void apply(RecordChange<WorkCalendar> change, Runnable write, List<JobEntry> users, Instant now) {
+        Map<String, WorkCalendar> edited = new HashMap<>(jobs.calendars());
+        change.value()
+                .ifPresent(calendar -> edited.put(change.name(), calendar)); // one that has users cannot be deleted
         for (JobEntry entry : users) {
             firing.upTo(entry, now); // by the calendar as it was
             writes.endStep();
             new ScheduleChangeRecorder(jobs, writes).record(entry, now);
+            WorkOwner.of(entry.name()).run(() -> pin(entry, edited, now));
             writes.endStep();
         }
         write.run();
         for (JobEntry entry : users) {
             writes.part(); // each new leader retimes all jobs with calendars
             jobs.retime(entry, now);
+        }
+    }
+
+    /** Pins are stored before the calendar. If that is then lost in a crash, each pinned run still takes place once. */
+    private void pin(JobEntry entry, Map<String, WorkCalendar> edited, Instant now) {
+        List<PinnedRun> pinned = new RunPinner(jobs).afterCalendarChange(entry, edited, now);
+        if (!pinned.equals(entry.state().pinned())) {
+            entry.set(entry.state().with().pinned(pinned));
+            writes.put(entry.job());
         }
     }
 

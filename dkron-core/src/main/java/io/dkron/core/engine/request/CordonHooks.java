@@ -3,6 +3,7 @@ package io.dkron.core.engine.request;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.job.MaintenanceHandler;
 import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.kind.RecordChange;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.maintenance.Cordon;
 import java.time.Instant;
@@ -16,7 +17,7 @@ public record CordonHooks(MaintenanceHandler maintenance) implements RecordHooks
     }
 
     @Override
-    public void apply(Runnable write, List<JobEntry> users, Instant now) {
+    public void apply(RecordChange<Cordon> change, Runnable write, List<JobEntry> users, Instant now) {
         write.run();
         maintenance.cordonsChanged();
     }

@@ -36,7 +36,7 @@ public record DismissalHooks(Jobs jobs, ManagedRecords records) implements Recor
     }
 
     @Override
-    public void apply(Runnable write, List<JobEntry> users, Instant now) {
+    public void apply(RecordChange<UndoneWorkDismissal> change, Runnable write, List<JobEntry> users, Instant now) {
         write.run();
         List<UndoneWorkDismissal> orphans = records.all(kind()).values().stream()
                 .filter(dismissal -> jobs.find(dismissal.job()).isEmpty())

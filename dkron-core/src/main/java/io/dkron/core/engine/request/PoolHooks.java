@@ -63,7 +63,7 @@ public record PoolHooks(Jobs jobs, QueueDispatcher queue, OrphanTracker orphans)
     }
 
     @Override
-    public void apply(Runnable write, List<JobEntry> users, Instant now) {
+    public void apply(RecordChange<Pool> change, Runnable write, List<JobEntry> users, Instant now) {
         write.run();
         queue.capacityChanged();
     }

@@ -30,7 +30,7 @@ public interface RecordHooks<T> {
     }
 
     /** Makes the change by running {@code write}, together with what it causes for the jobs that use the record. */
-    default void apply(Runnable write, List<JobEntry> users, Instant now) {
+    default void apply(RecordChange<T> change, Runnable write, List<JobEntry> users, Instant now) {
         write.run();
     }
 

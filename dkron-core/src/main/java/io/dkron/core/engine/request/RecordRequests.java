@@ -77,7 +77,7 @@ public final class RecordRequests {
             String detail = change.value().map(hooks(kind)::auditDetail).orElse("");
             changes.note(command, new Change.Subject(kind.name(), change.name()), action, detail);
         };
-        hooks(kind).apply(write, users, now);
+        hooks(kind).apply(change, write, users, now);
         return new Outcome.Done();
     }
 

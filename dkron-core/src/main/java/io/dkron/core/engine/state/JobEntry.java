@@ -29,13 +29,13 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A job in memory, as it will be once everything written so far is stored. */
 public final class JobEntry {
 
-    private final BiFunction<JobDefinition, Instant, Timetable> timetables;
+    private final Function<Job, Timetable> timetables;
     private final KeptExecutions kept;
     private NavigableMap<Long, RunGroup> groups = Collections.emptyNavigableMap(); // most jobs do not run now
     private List<ExecutionId> live = List.of(); // of the groups; a job with tasks has hundreds
@@ -54,7 +54,7 @@ public final class JobEntry {
         }
     }
 
-    JobEntry(Job job, KeptExecutions kept, BiFunction<JobDefinition, Instant, Timetable> timetables) {
+    JobEntry(Job job, KeptExecutions kept, Function<Job, Timetable> timetables) {
         this.job = job;
         this.kept = kept;
         this.timetables = timetables;
@@ -174,7 +174,8 @@ public final class JobEntry {
 
     void set(Job changed) {
         boolean same = changed.definition() == job.definition() // a change of state keeps the same object
-                && changed.state().anchor().equals(job.state().anchor());
+                && changed.state().anchor().equals(job.state().anchor())
+                && changed.state().pinned().equals(job.state().pinned());
         if (!same) {
             timetable = Optional.empty();
             footprint = Footprint.of(changed.definition());
@@ -202,8 +203,7 @@ public final class JobEntry {
 
     public Timetable timetable() {
         if (timetable.isEmpty()) {
-            timetable =
-                    Optional.of(timetables.apply(job.definition(), job.state().anchor()));
+            timetable = Optional.of(timetables.apply(job));
         }
         return timetable.get();
     }

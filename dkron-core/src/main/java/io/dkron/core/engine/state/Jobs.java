@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** All jobs in memory: by name, by parent, and by when they are due. */
@@ -39,7 +39,8 @@ public final class Jobs {
     private final Set<JobName> withOrphans = new HashSet<>();
     private final DueQueue due = new DueQueue();
     private final DueQueue looks = new DueQueue();
-    private final BiFunction<JobDefinition, Instant, Timetable> timetables;
+    private final Function<Job, Timetable> timetables;
+    private final Map<String, WorkCalendar> calendars;
     private final MemoryLimit memory;
     private final Map<String, Suspension> suspensions;
     private final Quarantine quarantine;
@@ -58,9 +59,10 @@ public final class Jobs {
             MemoryLimit memory,
             Quarantine quarantine,
             Writes writes) {
-        this.timetables = (job, anchor) -> quarantine.contains(job.name())
-                ? new FailSafeTimetable(() -> timetables.of(job, anchor, calendars))
-                : timetables.of(job, anchor, calendars);
+        this.timetables = job -> quarantine.contains(job.name())
+                ? new FailSafeTimetable(() -> timetables.of(job, calendars))
+                : timetables.of(job, calendars);
+        this.calendars = calendars;
         this.quarantine = quarantine;
         this.suspensions = suspensions;
         this.memory = memory;
@@ -135,9 +137,7 @@ public final class Jobs {
     /** The job may be one with a former schedule. */
     private Timetable timetableOf(Job job) {
         JobEntry entry = find(job.name()).orElseThrow();
-        return FormerSchedule.isSame(entry.job(), job)
-                ? entry.timetable()
-                : timetable(job.definition(), job.state().anchor());
+        return FormerSchedule.isSame(entry.job(), job) ? entry.timetable() : timetable(job);
     }
 
     public UnitNamer namer() {
@@ -231,14 +231,20 @@ public final class Jobs {
         return memory.refuse(definitions, entries, held);
     }
 
-    /** The timetable that a job with this definition has under the present calendars. */
-    public Timetable timetable(JobDefinition definition, Instant anchor) {
-        return timetables.apply(definition, anchor);
+    /** A view of all calendars, by name. */
+    public Map<String, WorkCalendar> calendars() {
+        return calendars;
     }
 
-    /** The first firing after {@code after} of a job with this definition; empty where it has none. */
-    public Optional<Instant> nextFiring(JobDefinition definition, Instant anchor, Instant after) {
-        Timetable timetable = timetable(definition, anchor);
+    /** The timetable that this job has under the present calendars. It need not be stored. */
+    public Timetable timetable(Job job) {
+        return timetables.apply(job);
+    }
+
+    /** The first firing after {@code after} of a job that need not be stored; empty where it has none. */
+    public Optional<Instant> nextFiring(Job job, Instant after) {
+        JobDefinition definition = job.definition();
+        Timetable timetable = timetable(job);
         boolean waits = timetable.followsRuns()
                 && find(definition.name())
                         .filter(entry -> !entry.groups().isEmpty())

@@ -41,7 +41,8 @@ public record Firings(String description, ZoneId zone, List<Instant> next, Calen
     public static Firings of(Job job, int count, Map<String, WorkCalendar> calendars, Duration timeout) {
         JobDefinition definition = job.definition();
         BoundSchedule plain = SCHEDULES.plain(definition, job.state().anchor());
-        CalendarSchedule onDays = ScheduleTimetables.onDays(definition, plain, calendars);
+        CalendarSchedule onDays = ScheduleTimetables.onDays(definition, plain, calendars)
+                .with(job.state().pinned());
         String words = ScheduleDescriber.describe(definition, plain.schedule());
         int known = plain.schedule() instanceof Every every && every.afterRun() ? 1 : count;
         return new Firings(words, plain.zone(), firings(job, onDays, known, timeout), onDays);

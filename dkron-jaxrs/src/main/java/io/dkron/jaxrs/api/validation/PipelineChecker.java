@@ -141,8 +141,7 @@ public class PipelineChecker {
     }
 
     private PipelineGraph graph(Function<JobName, Optional<Job>> find) {
-        return new PipelineGraph(
-                find, job -> SCHEDULES.of(job.definition(), job.state().anchor(), records.all(StoredKinds.CALENDARS)));
+        return new PipelineGraph(find, job -> SCHEDULES.of(job, records.all(StoredKinds.CALENDARS)));
     }
 
     private Optional<Job> find(JobName name) {

@@ -153,7 +153,6 @@ public final class PlanningGate {
     }
 
     private Timetable timetable(Job job) {
-        return timetables.of(
-                job.definition(), job.state().anchor(), source.records().all(StoredKinds.CALENDARS));
+        return timetables.of(job, source.records().all(StoredKinds.CALENDARS));
     }
 }
