@@ -217,7 +217,8 @@ function undoneParts(pipeline) {
 /** @param {Problem} job */
 function failedTaskParts(job) {
     const href = tasksPage(job.name, { state: 'failed' });
-    return { href, cause: sayCount('overview.tasks.failed', job.count), when: null, links: [smallLink(href, say('situation.show.tasks')), ...dismissButton(job, 'tasks')] };
+    const cause = [job.count > 0 ? sayCount('overview.tasks.failed', job.count) : '', job.dropped > 0 ? sayCount('overview.tasks.dropped', job.dropped) : ''];
+    return { href, cause: cause.filter(Boolean).join('; '), when: null, links: [smallLink(href, say('situation.show.tasks')), ...dismissButton(job, 'tasks')] };
 }
 
 /** @param {Problem} entry @param {'days'|'tasks'} kind @returns {HTMLElement[]} none if the caller may not dismiss it */

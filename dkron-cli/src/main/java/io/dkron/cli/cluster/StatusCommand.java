@@ -151,7 +151,11 @@ public final class StatusCommand extends ApiCommand {
 
     private static String failedTasks(Map<String, Object> entry) {
         String name = Fields.text(entry, "name");
-        return name + ": " + Fields.number(entry, "count") + "; dkron task list " + name + " --state failed";
+        String dropped = Fields.number(entry, "dropped");
+        String line = name + ": " + Fields.number(entry, "count") + "; dkron task list " + name + " --state failed";
+        return dropped.isEmpty() || dropped.equals("0")
+                ? line
+                : line + "; " + dropped + " more deleted at the limit; dkron task dismiss " + name;
     }
 
     private static String quarantined(Map<String, Object> entry) {

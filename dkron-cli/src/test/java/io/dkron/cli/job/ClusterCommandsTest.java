@@ -68,7 +68,7 @@ class ClusterCommandsTest extends CommandTest {
                 {"jobs":{"total":3},"running":0,"cluster":{"node":"s1","leader":"s1","store_status":"ok","spare_servers":0},
                  "undone":{"total":3,"complete":false,"jobs":[{"name":"extract","runnable_job":"load",
                    "days":["2026-03-02","2026-03-05"],"states":["failed","not_reached"]}]},
-                 "failed_tasks":{"total":1,"complete":true,"jobs":[{"name":"mail","count":7}]}}
+                 "failed_tasks":{"total":2,"complete":true,"jobs":[{"name":"mail","count":7},{"name":"sms","count":5,"dropped":2}]}}
                 """).answerNext(200, JSON, MEMBERS);
 
         assertThat(dkron("status").ends(0).out()).containsIgnoringWhitespaces("""
@@ -76,6 +76,7 @@ class ClusterCommandsTest extends CommandTest {
                 Undone: 2 more
                 Undone: not all jobs were checked, so this list may be incomplete
                 Failed tasks: mail: 7; dkron task list mail --state failed
+                Failed tasks: sms: 5; dkron task list sms --state failed; 2 more deleted at the limit; dkron task dismiss sms
                 As seen by: s1
                 """);
     }

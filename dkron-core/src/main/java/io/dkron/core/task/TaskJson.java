@@ -172,6 +172,10 @@ public final class TaskJson {
                 .put("unreported_since", totals.digest().since())
                 .put("unreported_key", totals.digest().lastKey())
                 .put("reported_at", totals.digest().sentAt());
+        if (totals.dropped().count() > 0) {
+            json.put("dropped", totals.dropped().count())
+                    .put("dropped_at", totals.dropped().lastAt());
+        }
         Stream.of(TaskState.values()).forEach(state -> json.put(state.text(), totals.count(state)));
         return json.fields;
     }
@@ -196,7 +200,9 @@ public final class TaskJson {
                         in.time("unreported_since").orElseThrow(),
                         in.text("unreported_key"),
                         in.time("reported_at").orElseThrow()),
-                requests(in));
+                requests(in),
+                new TaskTotals.Dropped(
+                        in.number("dropped"), in.time("dropped_at").orElse(Instant.EPOCH)));
     }
 
     /** A task in the API, without its parameters and payload. */

@@ -26,8 +26,8 @@ public enum TaskState {
         return this != SCHEDULED && this != RUNNING;
     }
 
-    /** How long an ended task and its key are kept. */
-    public Duration retention() {
-        return this == FAILED ? Duration.ofDays(14) : Duration.ofHours(24);
+    /** How long an ended task and its key are kept. Empty for a failed one, which waits for a decision however long that takes. */
+    public Optional<Duration> retention() {
+        return this == FAILED ? Optional.empty() : Optional.of(Duration.ofHours(24));
     }
 }

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param nextStart the earliest start that the job's rate allows
  * @param bulk the change of many tasks that is under way
  * @param bulkRequests the last requests for such changes. A repeated one would also hit the tasks that came since
+ * @param dropped the failed tasks that were deleted because the job had too many
  */
 public record TaskTotals(
         JobName job,
@@ -31,7 +32,8 @@ public record TaskTotals(
         Instant nextStart,
         Optional<Bulk> bulk,
         Digest digest,
-        TaskRequestLog bulkRequests) {
+        TaskRequestLog bulkRequests,
+        Dropped dropped) {
 
     /** @param at failures from this time on are not meant */
     public record Bulk(BulkChange change, Instant at) {}
@@ -43,6 +45,19 @@ public record TaskTotals(
      */
     public record Digest(long failures, Instant since, String lastKey, Instant sentAt) {
         public static final Digest NONE = new Digest(0, Instant.EPOCH, "", Instant.EPOCH);
+    }
+
+    /**
+     * @param count since the last dismissal that the leader had seen when it dropped the last one
+     * @param lastAt when it dropped the last one
+     */
+    public record Dropped(long count, Instant lastAt) {
+        public static final Dropped NONE = new Dropped(0, Instant.EPOCH);
+
+        /** How many a dismissal at that time does not cover. */
+        public long countAfter(Optional<Instant> dismissed) {
+            return dismissed.filter(time -> !time.isBefore(lastAt)).isPresent() ? 0 : count;
+        }
     }
 
     public TaskTotals {
@@ -62,7 +77,8 @@ public record TaskTotals(
                 Instant.EPOCH,
                 Optional.empty(),
                 Digest.NONE,
-                TaskRequestLog.EMPTY);
+                TaskRequestLog.EMPTY,
+                Dropped.NONE);
     }
 
     public long count(TaskState state) {
@@ -114,7 +130,8 @@ public record TaskTotals(
                 nextStart,
                 bulk,
                 digest,
-                bulkRequests);
+                bulkRequests,
+                dropped);
     }
 
     /** With all scheduled tasks held. A bulk change was decided without knowing of that. */
@@ -131,7 +148,8 @@ public record TaskTotals(
                 nextStart,
                 Optional.empty(),
                 digest,
-                TaskRequestLog.EMPTY);
+                TaskRequestLog.EMPTY,
+                dropped);
     }
 
     public TaskTotals withSequenceUsed() {
@@ -147,12 +165,25 @@ public record TaskTotals(
                 nextStart,
                 bulk,
                 digest,
-                bulkRequests);
+                bulkRequests,
+                dropped);
     }
 
     public TaskTotals withNextStart(Instant at) {
         return new TaskTotals(
-                job, jobUid, nextSequence, epoch, restored, counts, held, payloadBytes, at, bulk, digest, bulkRequests);
+                job,
+                jobUid,
+                nextSequence,
+                epoch,
+                restored,
+                counts,
+                held,
+                payloadBytes,
+                at,
+                bulk,
+                digest,
+                bulkRequests,
+                dropped);
     }
 
     public TaskTotals withBulk(Optional<Bulk> value) {
@@ -168,7 +199,8 @@ public record TaskTotals(
                 nextStart,
                 value,
                 digest,
-                bulkRequests);
+                bulkRequests,
+                dropped);
     }
 
     public TaskTotals withDigest(Digest value) {
@@ -184,12 +216,42 @@ public record TaskTotals(
                 nextStart,
                 bulk,
                 value,
-                bulkRequests);
+                bulkRequests,
+                dropped);
     }
 
     public TaskTotals withBulkRequests(TaskRequestLog value) {
         return new TaskTotals(
-                job, jobUid, nextSequence, epoch, restored, counts, held, payloadBytes, nextStart, bulk, digest, value);
+                job,
+                jobUid,
+                nextSequence,
+                epoch,
+                restored,
+                counts,
+                held,
+                payloadBytes,
+                nextStart,
+                bulk,
+                digest,
+                value,
+                dropped);
+    }
+
+    public TaskTotals withDropped(Dropped value) {
+        return new TaskTotals(
+                job,
+                jobUid,
+                nextSequence,
+                epoch,
+                restored,
+                counts,
+                held,
+                payloadBytes,
+                nextStart,
+                bulk,
+                digest,
+                bulkRequests,
+                value);
     }
 
     public boolean isUnderWay(BulkChange change) {

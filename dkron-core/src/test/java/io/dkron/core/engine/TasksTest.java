@@ -26,7 +26,9 @@ import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.UndoneWorkDismissal;
 import io.dkron.core.json.Json;
+import io.dkron.core.kind.RecordChange;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
@@ -38,9 +40,11 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -163,7 +167,8 @@ class TasksTest extends TaskFixture {
     void failedTasksKeepTheirPayloadAndTheirJobUntilSomebodyDecides() {
         add("'key':'a','payload':1", "'key':'b','payload':2");
         List.of("a", "b").forEach(key -> finish(key, ExecutionState.FAILED));
-        bench.pass(Duration.ofDays(13));
+        bench.pass(Duration.ofDays(400));
+        bench.restart(Reason.DOWN);
         assertThat(bench.delete("remind", false)).isInstanceOf(Outcome.TasksRefused.class);
         assertThat(save("'owner':'old client'")).isInstanceOf(Outcome.TasksRefused.class);
 
@@ -357,8 +362,38 @@ class TasksTest extends TaskFixture {
         assertThat(created(add("'key':'b','payload':1234567890"))).isEqualTo(true);
         finish("b", ExecutionState.FAILED);
         assertThat(totals().payloadBytes()).isEqualTo(10);
-        bench.pass(Duration.ofDays(15));
+        ask(new TaskRequest.Cancel("b"));
+        bench.pass(Duration.ofDays(2));
         assertThat(totals().payloadBytes()).isZero();
+    }
+
+    @Test
+    void theOldestFailedTasksBeyondTheLimitAreDroppedAndCountedUntilADismissal() {
+        bench.settings = Bench.holding(bench.settings, new TaskVolume(4, 100));
+        bench.restart(Reason.DOWN);
+        List.of("a", "b", "c", "d").forEach(this::addAndFail);
+        bench.restart(Reason.DOWN);
+
+        assertThat(List.of("a", "b", "c", "d"))
+                .filteredOn(key -> task(key).isPresent())
+                .containsExactly("c", "d");
+        assertThat(totals().dropped().countAfter(Optional.empty())).isEqualTo(2);
+
+        Optional<Instant> dismissed = Optional.of(bench.now);
+        UndoneWorkDismissal dismissal = UndoneWorkDismissal.none(JOB).withTasksUntil(bench.now);
+        bench.step(new Event.ChangeRecord(
+                bench.now,
+                bench.request(),
+                RecordChange.of(StoredKinds.DISMISSALS, JOB.value(), Optional.of(dismissal))));
+        assertThat(totals().dropped().countAfter(dismissed)).isZero();
+        addAndFail("e");
+        assertThat(totals().dropped().countAfter(dismissed)).isOne();
+    }
+
+    private void addAndFail(String key) {
+        add("'key':'" + key + "','payload':1");
+        finish(key, ExecutionState.FAILED);
+        bench.passInSeconds(1);
     }
 
     @Test

@@ -21,7 +21,6 @@ import java.util.stream.Collectors;
 /** Keeps tasks in memory by the server's rules for keys, partitions, {@code parallel} and retries. Runs nothing. Thread-safe. */
 public final class LocalTasks implements TaskApi {
     private static final Duration KEY_RETENTION = Duration.ofHours(24);
-    private static final Duration FAILURE_RETENTION = Duration.ofDays(14);
     private static final int DEFAULT_PARALLEL = 10;
 
     /** An attempt that has started; its number is from 1. */
@@ -143,9 +142,8 @@ public final class LocalTasks implements TaskApi {
     private void forgetExpired() {
         Instant now = clock.instant();
         tasks.values()
-                .removeIf(entry -> !entry.isOpen()
-                        && now.isAfter(
-                                entry.time.plus(entry.state == State.FAILED ? FAILURE_RETENTION : KEY_RETENTION)));
+                .removeIf(entry ->
+                        !entry.isOpen() && entry.state != State.FAILED && now.isAfter(entry.time.plus(KEY_RETENTION)));
     }
 
     @Override

@@ -234,6 +234,7 @@ final class LeaderParts {
                 runs,
                 new TaskAdmission(runs, queue),
                 notifications,
+                records.all(StoredKinds.DISMISSALS),
                 tickets,
                 uids,
                 lostRuns,

@@ -20,6 +20,7 @@ import io.dkron.core.execution.Termination;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.UndoneWorkDismissal;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskResult;
 import io.dkron.core.task.TaskState;
@@ -27,6 +28,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -58,6 +60,7 @@ public final class TaskCoordinator implements LeaderTask {
             Runs runs,
             TaskAdmission admission,
             NotificationPolicy notifications,
+            Map<String, UndoneWorkDismissal> dismissals,
             LongSupplier tickets,
             Supplier<String> uids,
             FeatureSwitch keptPayloads,
@@ -76,7 +79,13 @@ public final class TaskCoordinator implements LeaderTask {
         this.admission = admission;
         ExecutionCanceller canceller = new ExecutionCanceller(writes, runs.results(), runs.cancellations());
         gate = new TaskClaimHandler(ledger, dispatcher, canceller);
-        sweeper = new TaskSweeper(jobs, ledger, window, dispatcher.agenda);
+        sweeper = new TaskSweeper(
+                jobs,
+                ledger,
+                window,
+                dispatcher.agenda,
+                context.settings().taskLimit().maxFailedPerJob(),
+                dismissals);
         results = new TaskResultHandler(ledger, dispatcher, sweeper, reporter, keptPayloads);
         requests = new TaskRequestHandler(
                 ledger,
@@ -96,7 +105,7 @@ public final class TaskCoordinator implements LeaderTask {
     private void changed(JobTasks tasks, Task task, boolean created) {
         dispatcher.agenda.by(tasks, created ? task.time() : Instant.EPOCH);
         if (task.state().ended()) {
-            sweeper.agenda.by(tasks, task.time().plus(task.state().retention()));
+            sweeper.ended(tasks, task);
         }
     }
 

@@ -21,14 +21,17 @@ record TaskLimitPolicy(TaskLedger ledger, TaskVolume storeLimit) {
      */
     Optional<Outcome> refusal(Caller caller, JobTasks tasks, JobEntry entry, long opened, TaskVolume more) {
         return ofJob(tasks, entry, opened)
-                .or(() -> ofStore(
-                                "tasks, ended ones included,",
-                                SharedLimit.Unit.COUNT,
-                                TaskVolume::tasks,
-                                caller,
-                                tasks,
-                                more)
-                        .map(why -> why + " Wait until some have expired, or have an admin delete the ended ones."))
+                .or(
+                        () -> ofStore(
+                                        "tasks, ended ones included,",
+                                        SharedLimit.Unit.COUNT,
+                                        TaskVolume::tasks,
+                                        caller,
+                                        tasks,
+                                        more)
+                                .map(
+                                        why -> why
+                                                + " Wait until some have expired, discard failed ones, or have an admin delete the ended ones."))
                 .or(() -> ofStore(
                                 "the payloads of tasks",
                                 SharedLimit.Unit.BYTES,

@@ -3,8 +3,10 @@ package io.dkron.core.engine.task;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.task.RecordWindow.Listed;
+import io.dkron.core.job.UndoneWorkDismissal;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.task.BulkChange;
+import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskIndexEntry;
 import io.dkron.core.task.TaskState;
 import io.dkron.core.task.TaskTotals;
@@ -12,11 +14,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Does what concerns many tasks, one in each step: bulk changes, expiry, and the removal of a deleted job's tasks. It goes on
+ * Does what concerns many tasks, one in each step: bulk changes, expiry, the limit on failed tasks, and the removal of a deleted job's tasks. It goes on
  * only once its last page is stored, so fresh runs never wait behind more than that.
  */
 final class TaskSweeper {
@@ -33,14 +36,37 @@ final class TaskSweeper {
     private final TaskLedger ledger;
     private final RecordWindow window;
     private final TaskAgenda dispatcher;
+    private final long maxFailed;
+    private final Map<String, UndoneWorkDismissal> dismissals;
     final TaskAgenda agenda;
 
-    TaskSweeper(Jobs jobs, TaskLedger ledger, RecordWindow window, TaskAgenda dispatcher) {
+    /** @param dismissals a view of all, by job */
+    TaskSweeper(
+            Jobs jobs,
+            TaskLedger ledger,
+            RecordWindow window,
+            TaskAgenda dispatcher,
+            long maxFailed,
+            Map<String, UndoneWorkDismissal> dismissals) {
+        this.maxFailed = maxFailed;
+        this.dismissals = dismissals;
         this.jobs = jobs;
         this.ledger = ledger;
         this.window = window;
         this.dispatcher = dispatcher;
         agenda = new TaskAgenda(window, this::look);
+    }
+
+    /** Plans the deletion of a task that has just ended, or of the oldest failed one in its place. */
+    void ended(JobTasks tasks, Task task) {
+        task.state().retention().ifPresent(kept -> agenda.by(tasks, task.time().plus(kept)));
+        if (hasTooManyFailed(tasks)) {
+            agenda.by(tasks, task.time());
+        }
+    }
+
+    private boolean hasTooManyFailed(JobTasks tasks) {
+        return tasks.totals.count(TaskState.FAILED) > maxFailed;
     }
 
     private void look(JobTasks tasks, Instant now) {
@@ -80,6 +106,7 @@ final class TaskSweeper {
     private void expire(JobTasks tasks, Instant now) {
         List<TaskState> kept = Stream.of(TaskState.values())
                 .filter(state -> state.ended() && tasks.totals.count(state) > 0)
+                .filter(state -> state.retention().isPresent() || hasTooManyFailed(tasks))
                 .toList();
         RecordWindow.Query query = window.query();
         kept.forEach(state -> query.first(StoredKinds.TASK_INDEX, tasks.names.index(state), PAGE));
@@ -93,7 +120,7 @@ final class TaskSweeper {
             if (expiry.filter(now::isBefore).isPresent()) {
                 agenda.by(tasks, Collections.max(List.of(expiry.get(), now.plus(EXPIRY_INTERVAL)))); // many in one go
             } else if (first.isPresent()) {
-                delete(tasks, state, first.get());
+                delete(tasks, state, first.get(), now);
                 agenda.by(tasks, now);
                 return;
             }
@@ -110,19 +137,32 @@ final class TaskSweeper {
                 .filter(deletion -> deletion.change().states().contains(state)
                         && !entry.time().isAfter(deletion.at()))
                 .map(any -> Instant.EPOCH)
-                .orElseGet(() -> entry.time().plus(state.retention()));
+                .or(() -> state.retention().map(entry.time()::plus))
+                .orElse(Instant.EPOCH); // a failed task beyond the limit
     }
 
     /** Its entry is deleted with any change of a task, so the record need not be read. */
-    private void delete(JobTasks tasks, TaskState state, Listed<TaskIndexEntry> expired) {
+    private void delete(JobTasks tasks, TaskState state, Listed<TaskIndexEntry> expired, Instant now) {
         window.delete(StoredKinds.TASK_INDEX, expired.name());
         expired.value().ifPresent(entry -> {
             window.delete(StoredKinds.TASKS, tasks.names.task(entry.key()));
             if (entry.hasPayloadRecord()) {
                 window.delete(StoredKinds.TASK_PAYLOADS, tasks.names.payload(entry.sequence()));
             }
-            ledger.put(tasks, tasks.totals.withoutExpired(state, entry));
+            TaskTotals left = tasks.totals.withoutExpired(state, entry);
+            ledger.put(tasks, state == TaskState.FAILED ? countingDrop(left, now) : left);
         });
+    }
+
+    private TaskTotals countingDrop(TaskTotals totals, Instant now) {
+        Optional<Instant> dismissed =
+                Optional.ofNullable(dismissals.get(totals.job().value())).flatMap(UndoneWorkDismissal::tasksUntil);
+        // The dismissal has the time of another server, whose clock may be ahead.
+        Instant at = dismissed
+                .filter(time -> !time.isBefore(now))
+                .map(time -> time.plusNanos(1))
+                .orElse(now);
+        return totals.withDropped(new TaskTotals.Dropped(totals.dropped().countAfter(dismissed) + 1, at));
     }
 
     private void sweep(JobTasks tasks, TaskTotals.Bulk bulk, Instant now) {

@@ -10,6 +10,7 @@ import io.dkron.core.job.UndoneWorkDismissal;
 import io.dkron.core.json.Json;
 import io.dkron.core.kind.RecordChange;
 import io.dkron.core.task.TaskState;
+import io.dkron.core.task.TaskTotals;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
@@ -80,7 +81,9 @@ public class DismissalsResource {
     @Needs(Role.RUN)
     public CompletionStage<Response> dismissTasks(@Context HttpServletRequest http, @PathParam("job") String name) {
         Job job = find(name);
-        List<UndoneWorkDismissal> dismissals = tasks.totals(job).count(TaskState.FAILED) == 0
+        TaskTotals totals = tasks.totals(job);
+        List<UndoneWorkDismissal> dismissals = totals.count(TaskState.FAILED) == 0
+                        && totals.dropped().countAfter(stored(job).tasksUntil()) == 0
                 ? List.of()
                 : List.of(stored(job).withTasksUntil(Instant.now()));
         return save(Call.of(http), dismissals, List.of());

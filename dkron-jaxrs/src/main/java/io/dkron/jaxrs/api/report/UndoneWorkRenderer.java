@@ -67,7 +67,11 @@ public class UndoneWorkRenderer {
     /** Whether a task has failed since the dismissal. It holds while both are unchanged. */
     private record TaskCheck(TaskTotals totals, Instant dismissedUntil, boolean failedSince) {}
 
-    private record FailedTasks(Job job, TaskTotals totals) {
+    private record FailedTasks(Job job, TaskTotals totals, Optional<Instant> dismissedUntil) {
+        long dropped() {
+            return totals.dropped().countAfter(dismissedUntil);
+        }
+
         long count() {
             return totals.count(TaskState.FAILED);
         }
@@ -130,11 +134,10 @@ public class UndoneWorkRenderer {
         List<FailedTasks> shown = new ArrayList<>();
         int reads = 0;
         boolean complete = true;
-        for (FailedTasks failed : failedTasks(visibility)) {
+        for (FailedTasks failed : failedTasks(visibility, dismissals)) {
             String name = failed.job().name().value();
-            Optional<Instant> until =
-                    Optional.ofNullable(dismissals.get(name)).flatMap(UndoneWorkDismissal::tasksUntil);
-            if (until.isEmpty()) {
+            Optional<Instant> until = failed.dismissedUntil();
+            if (until.isEmpty() || failed.dropped() > 0) {
                 shown.add(failed);
                 continue;
             }
@@ -157,17 +160,24 @@ public class UndoneWorkRenderer {
                                 failed.job(),
                                 caller.may(Role.RUN, failed.job().definition()))
                         .number("count", failed.count())
+                        .number("dropped", failed.dropped())
                         .endObject());
         json.endArray().endObject();
     }
 
     /** The jobs with the most come first. */
-    private List<FailedTasks> failedTasks(JobVisibility visibility) {
+    private List<FailedTasks> failedTasks(JobVisibility visibility, Map<String, UndoneWorkDismissal> dismissals) {
         return records.all(StoredKinds.TASK_TOTALS).values().stream()
-                .filter(totals -> totals.count(TaskState.FAILED) > 0)
+                .filter(totals ->
+                        totals.count(TaskState.FAILED) > 0 || totals.dropped().count() > 0)
                 .flatMap(totals -> jobs.find(totals.job()).map(CatalogJob::job).stream()
                         .filter(job -> job.state().uid().equals(totals.jobUid()) && visibility.has(job))
-                        .map(job -> new FailedTasks(job, totals)))
+                        .map(job -> new FailedTasks(
+                                job,
+                                totals,
+                                Optional.ofNullable(dismissals.get(job.name().value()))
+                                        .flatMap(UndoneWorkDismissal::tasksUntil))))
+                .filter(failed -> failed.count() > 0 || failed.dropped() > 0)
                 .sorted(Comparator.comparingLong(FailedTasks::count).reversed())
                 .toList();
     }

@@ -165,6 +165,10 @@ paths:
                             owner: {type: string}
                             may_dismiss: {type: boolean}
                             count: {type: integer, format: int64}
+                            dropped:
+                              type: integer
+                              format: int64
+                              description: failed tasks that were deleted since the last dismissal because the job had too many
                   broken:
                     type: object
                     description: 'only with broken: enabled jobs whose last ended run failed'
