@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationEvent;
@@ -55,11 +56,17 @@ final class WorkerLifecycle implements SmartLifecycle, SmartApplicationListener 
             // It sends what an earlier process left and guards the worker's tasks, even if nothing has needed it yet.
             tasks = Optional.ofNullable(
                     context.getBeanProvider(DkronTasks.class).getIfUnique());
-            tasks.ifPresent(DkronTasks::checkOutbox);
+            tasks.ifPresent(schedulesTasks() ? DkronTasks::requireOutbox : DkronTasks::checkOutbox);
         }
         if (ready) { // a stopped context is started again
             startWorker();
         }
+    }
+
+    /** An application with a database that schedules tasks should learn of a missing table now, and not in its first transaction. */
+    private boolean schedulesTasks() {
+        return Stream.of(context.getBeanNamesForType(DkronTasks.class))
+                .anyMatch(name -> context.getBeanFactory().getDependentBeans(name).length > 0);
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -95,6 +96,18 @@ class OutboxDefaultsTest {
                 .hasMessageContainingAll("dkron.outbox-data-source", "dkron.outbox=false");
 
         assertThat(app.server.taskChanges).containsExactly("PUT outside");
+    }
+
+    static class Orders {
+        @Autowired
+        DkronTasks tasks;
+    }
+
+    @Test
+    void anApplicationThatSchedulesTasksDoesNotStartWithoutTheTable() {
+        app.singletons.put("dataSource", database);
+
+        assertThatThrownBy(() -> app.start(Orders.class)).hasStackTraceContaining("create the table dkron_outbox");
     }
 
     @Test

@@ -176,7 +176,12 @@ public final class DkronTasks implements AutoCloseable {
      * @throws IllegalStateException if the table of {@link Builder#outbox} is missing
      */
     public void checkOutbox() {
-        outbox.ifPresent(Outbox::check);
+        outbox.ifPresent(table -> table.check(false));
+    }
+
+    /** Like {@link #checkOutbox}, but the table of {@link Builder#outboxIfPresent} must exist too. */
+    public void requireOutbox() {
+        outbox.ifPresent(table -> table.check(true));
     }
 
     /** Waits up to 5 s for changes that are still to be sent, and stops the outbox's thread. Close the worker first. */

@@ -62,11 +62,11 @@ final class Outbox implements AutoCloseable {
         }
     }
 
-    /** @throws IllegalStateException if the outbox is required and its table is missing */
-    void check() {
+    /** @throws IllegalStateException if the table is missing, and the outbox or the caller requires it */
+    void check(boolean needsTable) {
         OutboxProbe probe = OutboxProbe.of(dataSource);
         if (probe instanceof OutboxProbe.Missing missing) {
-            if (required) {
+            if (required || needsTable) {
                 throw new IllegalStateException(
                         "the outbox cannot be read: " + missing.cause().getMessage() + "; " + OutboxTable.REMEDY,
                         missing.cause());
@@ -173,7 +173,7 @@ final class Outbox implements AutoCloseable {
                 }
                 last = closed;
                 if (state == State.UNCERTAIN) {
-                    check();
+                    check(false);
                 }
                 if (isInUse() && !sendAll() && !last) {
                     Thread.sleep(PAUSE_AFTER_PROBLEM.toMillis()); // or each commit would repeat the failing request

@@ -253,6 +253,7 @@ class EditorIT {
         assertThat(visitor.at(".log")).containsText("kept-secret");
         JsonNode job = stored("form-made");
         Assertions.assertThat(job.get("tags").toString()).isEqualTo("{\"role\":\"web:1\"}");
+        Assertions.assertThat(job.get("misfire_grace").asText()).isEqualTo("unlimited");
         Assertions.assertThat(job.at("/executor_config/env").asText()).isEqualTo("WORD=kept-secret");
         Assertions.assertThat(job.get("processors")).hasSize(1);
         Assertions.assertThat(visitor.complaintsButRequests()).isEmpty();
