@@ -36,14 +36,20 @@ export function bdi(text, attributes = {}) {
     return el('bdi', attributes, parts);
 }
 
-/** Text cut at a limit with a button that shows the rest. */
-export function longText(text, limit, showAll) {
+/**
+ * Text cut at a limit with a button that shows the rest.
+ * @param {string} text
+ * @param {number} limit
+ * @param {string} showAll
+ * @param {(text: string) => HTMLElement} [show]
+ */
+export function longText(text, limit, showAll, show = bdi) {
     if (text.length <= limit) {
-        return bdi(text);
+        return show(text);
     }
     const holder = el('span', {});
-    const all = el('button', { type: 'button', class: 'link', on: { click: () => holder.replaceChildren(bdi(text)) } }, showAll);
-    holder.append(bdi(text.slice(0, limit)), '\u2026 ', all);
+    const all = el('button', { type: 'button', class: 'link', on: { click: () => holder.replaceChildren(show(text)) } }, showAll);
+    holder.append(show(text.slice(0, limit)), '\u2026 ', all);
     return holder;
 }
 

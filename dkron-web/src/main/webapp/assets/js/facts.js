@@ -24,7 +24,12 @@ export function pairs(map) {
 
 /** A command or another text of several lines. @param {unknown} text */
 export function code(text) {
-    return el('pre', { tabindex: '0' }, longText(String(text), LONGEST, say('showAll')));
+    return el('pre', { tabindex: '0' }, longText(String(text), LONGEST, say('showAll'), lines));
+}
+
+/** Keeps the line breaks, which bdi would show as ^J. @param {string} text */
+function lines(text) {
+    return el('span', {}, text.split('\n').map((line, i) => [i === 0 ? null : '\n', bdi(line)]));
 }
 
 /** Links to the parents of a job, each with its conditions. @param {{parent_job?: string, needs?: unknown, join?: string}} job */
