@@ -1,5 +1,6 @@
 package io.dkron.cli.pipeline;
 
+import io.dkron.core.job.MisfirePolicy;
 import io.dkron.core.job.JobField;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
@@ -101,6 +102,9 @@ public final class FileSchemaBuilder {
         for (JobField<?> field : JobFields.all()) {
             Map<String, Object> schema =
                     field.equals(JobFields.EXECUTOR_CONFIG) ? executorConfig() : value(field.schema());
+            if (field.equals(JobFields.MISFIRE_GRACE)) {
+                schema = anyOf(schema, Map.of("const", MisfirePolicy.UNLIMITED));
+            }
             fields.put(field.jsonName(), described(nullable(schema), field.help()));
         }
         return fields;
