@@ -179,6 +179,11 @@ export function chosen(tags, matching) {
     return Math.min(matching, ...counts);
 }
 
+/** Whether the job's tags set no limit on its nodes. */
+export function runsOnAllNodes(job) {
+    return job.executor !== 'worker' && chosen(job.tags, Infinity) === Infinity;
+}
+
 /** Rows from an environment as text, K=V,K2=V2; null if it cannot be shown as rows. */
 export function environmentRows(text) {
     if (text === '') {

@@ -1,7 +1,7 @@
 // Lets the server check the job while the user types: faults, warnings, upcoming runs, matching nodes.
 
 import { ApiError, request } from './api.js';
-import { chosen, mapOf } from './definition.js';
+import { chosen, mapOf, runsOnAllNodes } from './definition.js';
 
 const PAUSE = 200;
 const AGAIN = 2000;
@@ -21,6 +21,7 @@ export function faultsOf(failure) {
  */
 export class Check {
     #job;
+    #isNew;
     #executors;
     #done;
     #timer = null;
@@ -30,10 +31,12 @@ export class Check {
     /**
      * @param job returns the present job
      * @param executors those of the cluster, each with its members
+     * @param isNew returns whether a save would add the safe values
      */
-    constructor(job, done, executors = []) {
+    constructor(job, done, executors = [], isNew = () => false) {
         this.#executors = executors;
         this.#job = job;
+        this.#isNew = isNew;
         this.#done = done;
     }
 
@@ -83,7 +86,7 @@ export class Check {
     async #validate(job, signal) {
         const clean = { faults: [], warnings: [], schedule: null, failure: null, refusal: '' };
         try {
-            const { data } = await this.#post(`/v1/jobs/validate?count=${FIRINGS}`, job, signal);
+            const { data } = await this.#post(`/v1/jobs/validate?count=${FIRINGS}${this.#isNew() ? '&safe_values' : ''}`, job, signal);
             const warnings = data.field_warnings ?? data.warnings.map((message) => ({ field: '', message })); // an older server names no fields
             return { ...clean, warnings, schedule: job.disabled ? await this.#schedule(job, [], signal) : data.schedule };
         } catch (failure) {
@@ -130,7 +133,8 @@ export class Check {
         try {
             const { data } = await this.#post('/v1/members/match', mapOf(job.tags), signal);
             const names = data.filter((name) => this.#takes(name, job.executor));
-            return { names, run: chosen(job.tags, names.length) };
+            const getsOne = this.#isNew() && runsOnAllNodes(job) && !(job.all_nodes ?? job.wave);
+            return { names, run: chosen(job.tags, getsOne ? Math.min(1, names.length) : names.length) };
         } catch (failure) {
             if (!(failure instanceof ApiError)) {
                 throw failure;

@@ -66,7 +66,8 @@ function controlOf(draft, path, owner, key, value) {
         });
     }
     if (suited === 'command') {
-        const own = () => (/^\s*#!/.test(String(draft.get(path) ?? '')) ? say('editor.command.shebang') : '');
+        const typed = () => String(draft.get(path) ?? '');
+        const own = () => (/^\s*#!/.test(typed()) && (draft.isNew || typed() !== value) ? say('editor.command.shebang') : '');
         return Object.assign(areaField(draft, path, about), { own });
     }
     if (suited === 'area') {

@@ -215,17 +215,38 @@ function job({ draft, path, about, schema, dependents }) {
     return { field, nodes: [field.node, links], summary: () => [...summaryOf(schema, draft.get(path)), sayCount('editor.dependents', dependents.length)] };
 }
 
+/**
+ * The choice against the one node that a new job gets. A count would contradict it.
+ * @param {Request['draft']} draft
+ */
+function allNodes(draft) {
+    const made = switchField(draft, ['all_nodes'], { label: say('editor.allNodes'), help: say('editor.allNodes.help'), wide: true });
+    made.control.addEventListener('change', () => {
+        if (draft.get(['all_nodes'])) {
+            const uncounted = Object.entries(mapOf(draft.get(['tags']))).map(([key, tag]) => [key, partTag(tag).value]);
+            draft.set(['tags'], mapFrom(uncounted));
+        }
+    });
+    return made;
+}
+
 /** @param {Request} request */
 function tags(request) {
     const { draft, path, schema, executors } = request;
-    const columns = [{ label: say('editor.column.tag') }, { label: say('editor.column.value') }, { label: say('editor.column.count'), placeholder: say('editor.column.all'), narrow: true }];
+    const columns = [{ label: say('editor.column.tag') }, { label: say('editor.column.value') }, { label: say('editor.column.count'), placeholder: draft.isNew ? '' : say('editor.column.all'), narrow: true }];
     const field = mapRows(request, columns, (tag) => [partTag(tag).value, partTag(tag).count], ([value, count]) => joinTag(value, count), say('editor.tags.add'));
     const preview = el('div', { class: 'preview wide', role: 'status' });
     /** @type {string[]} */
     let matching = [];
+    const all = allNodes(draft);
     return {
-        field,
-        nodes: [field.node, preview],
+        nodes: [field.node, all.node, preview],
+        fields: () => [field, all],
+        refresh: () => {
+            field.refresh();
+            all.node.hidden = !draft.isNew;
+            all.refresh();
+        },
         summary: () => [...matching, ...summaryOf(schema, draft.get(path))],
         checked: (/** @type {CheckResult} */ { targets }) => {
             const executor = executors.find(({ name }) => name === draft.get(['executor']));

@@ -17,8 +17,10 @@ function put(map, [key, ...rest], value) {
 export class Draft extends EventTarget {
     #job;
 
-    constructor(job) {
+    /** @param isNew the server adds its safe values to what a new job does not state */
+    constructor(job, isNew = false) {
         super();
+        this.isNew = isNew;
         this.#job = definitionOf(job);
     }
 

@@ -5,7 +5,7 @@ import { editPage, jobApi, jobPage, readPath } from './address.js';
 import { about } from './actions.js';
 import { quarantineOf } from './alert-banner.js';
 import { ApiError, request } from './api.js';
-import { definitionOf, isMap, mapOf, merged, readText, sameJob, textOf, warningsIn, withoutSecrets } from './definition.js';
+import { definitionOf, isMap, mapOf, merged, readText, runsOnAllNodes, sameJob, textOf, warningsIn, withoutSecrets } from './definition.js';
 import { needsLeader } from './cluster.js';
 import { bdi, el, setChildren, setText } from './dom.js';
 import { Check, faultsOf } from './editor-check.js';
@@ -105,9 +105,9 @@ class Editor extends Page {
             executors.push({ name: 'worker', members: [], keys });
         }
         this.isSecret = secretKeysOf([...executors, ...processors]);
-        this.draft = new Draft(start);
+        this.draft = new Draft(start, this.name === null);
         this.form = new Form({ draft: this.draft, executors, processors, dependents: (this.name !== null && job.dependent_jobs) || [] }, () => this.#draw());
-        this.check = new Check(() => this.draft.job, (result) => this.#checked(result), executors);
+        this.check = new Check(() => this.draft.job, (result) => this.#checked(result), executors, () => this.draft.isNew);
         this.#build();
         this.draft.addEventListener('change', (event) => this.#changed(event.detail));
         this.#offerKept();
@@ -381,7 +381,7 @@ class Editor extends Page {
 
     async #send() {
         const body = JSON.stringify(this.draft.job);
-        const url = this.etag === null ? '/v1/jobs' : jobApi(this.name);
+        const url = this.etag === null ? `/v1/jobs${this.draft.isNew ? '?safe_values' : ''}` : jobApi(this.name);
         const condition = this.etag === null ? { 'If-None-Match': '*' } : { 'If-Match': this.etag };
         const text = `${url} ${this.etag} ${body}`;
         if (this.#attempt.text !== text) {
@@ -404,6 +404,7 @@ class Editor extends Page {
         this.before = definitionOf(data);
         this.etag = response.headers.get('ETag');
         this.name = data.name;
+        this.draft.isNew = false;
         this.#taken.delete(data.name);
         this.#insists = false;
         this.draft.replace(data, 'server');
@@ -653,5 +654,5 @@ customElements.define('dk-editor', Editor);
 /** A copy of a step is not in its pipeline's file, whose next apply would prune it. */
 function copyOf(job) {
     const metadata = job.metadata && Object.fromEntries(Object.entries(job.metadata).filter(([key]) => key !== 'dkron_pipeline'));
-    return { ...job, name: '', metadata };
+    return { ...job, name: '', metadata, ...(runsOnAllNodes(job) ? { all_nodes: true } : {}) };
 }

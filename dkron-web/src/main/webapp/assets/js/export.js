@@ -1,12 +1,21 @@
 // Saves a job's definition as a file.
 
-import { chosen, textOf } from './definition.js';
+import { definitionOf, runsOnAllNodes } from './definition.js';
 import { el } from './dom.js';
 
-/** The definition as a file. It says if the job runs on all matching nodes, since dkron apply would choose one. */
+/** The definition as a file. It states all for which dkron apply would choose a safe value, so that the job stays as it is. */
 export function exportedText(job) {
-    const onAllNodes = job.executor !== 'worker' && chosen(job.tags, Infinity) === Infinity;
-    return textOf(onAllNodes ? { ...job, all_nodes: true } : job);
+    const file = definitionOf(job);
+    if (runsOnAllNodes(job)) {
+        file.all_nodes = true;
+    }
+    if (!job.parent_job && !job.needs?.length) {
+        file.misfire_grace ??= '';
+    }
+    if (job.executor === 'http') {
+        file.executor_config = { expectCode: '', redirects: '', ...job.executor_config };
+    }
+    return JSON.stringify(file, null, 2);
 }
 
 /** Downloads the definition as NAME.json, for dkron apply or the API. */

@@ -58,7 +58,7 @@ export async function confirmRun(jobs, disabled = 0, form, onForce) {
                 single && jobs[0].overlap ? overlapChoice(jobs[0].overlap, onForce) : null,
                 followed ? el('p', { class: 'muted' }, say('confirm.run.dependents')) : null),
             send: form?.send,
-            go: say(busy.size > 0 || pending || forbidding.length > 0 ? 'confirm.run.anyway' : 'action.run'),
+            go: say(((busy.size > 0 || pending) && !(single && jobs[0].overlap)) || forbidding.length > 0 ? 'confirm.run.anyway' : 'action.run'),
             look: forbidding.length > 0 ? 'danger' : 'primary',
         });
     } finally {

@@ -4,6 +4,7 @@ import io.dkron.cli.file.Fault;
 import io.dkron.cli.file.JobFileException;
 import io.dkron.cli.file.JobSource;
 import io.dkron.core.job.SafeDefaults;
+import io.dkron.core.job.TagCounts;
 import io.dkron.core.problem.Problem;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ final class NodeCountChecker {
             int stored =
                     save.stored().map(job -> SafeDefaults.maxNodes(job.brief())).orElse(1);
             if (stored > 1 && wanted.omitsNodeCount()) {
-                String nodes = stored == Integer.MAX_VALUE ? "all matching nodes" : "up to " + stored + " nodes";
+                String nodes = stored == TagCounts.ALL ? "all matching nodes" : "up to " + stored + " nodes";
                 faults.add(wanted.fault(new Problem(
                         SafeDefaults.ALL_NODES,
                         "is required, since the stored job runs on " + nodes

@@ -10,6 +10,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 final class LineFolding {
     private final Iterator<String> unread;
     private final BitSet linesWithText = new BitSet();
+    private final BitSet linesWithShebang = new BitSet();
     private int linesRead;
 
     LineFolding(String text) {
@@ -24,9 +25,26 @@ final class LineFolding {
         }
         // The marks of a folded block include its header and the blank lines after it.
         int after = end.getColumn() == 0 ? end.getLine() : end.getLine() + 1;
-        for (; linesRead < after && unread.hasNext(); linesRead++) {
-            linesWithText.set(linesRead, !unread.next().isBlank());
-        }
+        readUpTo(after);
         return linesWithText.get(start.getLine() + 1, after).cardinality() > 1;
+    }
+
+    /** Whether a {@code #!} line stands between a key and its value, where it is a comment. */
+    boolean dropsShebang(ScalarNode key, ScalarNode value) {
+        int from = key.getStartMark().orElseThrow().getLine();
+        int to = value.getStartMark().orElseThrow().getLine();
+        if (from >= to) {
+            return false;
+        }
+        readUpTo(to);
+        return !linesWithShebang.get(from, to).isEmpty();
+    }
+
+    private void readUpTo(int line) {
+        for (; linesRead < line && unread.hasNext(); linesRead++) {
+            String text = unread.next();
+            linesWithText.set(linesRead, !text.isBlank());
+            linesWithShebang.set(linesRead, text.contains("#!"));
+        }
     }
 }

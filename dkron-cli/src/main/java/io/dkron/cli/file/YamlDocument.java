@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -94,6 +95,12 @@ final class YamlDocument {
                 throw fault(key, below, "occurs twice");
             }
             key.getStartMark().ifPresent(mark -> lines.putIfAbsent(shared(below), mark.getLine() + 1));
+            if (tuple.getValueNode() instanceof ScalarNode scalar && folding.dropsShebang(key, scalar)) {
+                throw fault(
+                        key,
+                        below,
+                        "begins with a #! line, which is a comment in YAML; write it after " + name + ": |");
+            }
             fields.put(name, value(tuple.getValueNode(), below, depth + 1));
         }
         return fields;
@@ -106,6 +113,9 @@ final class YamlDocument {
     private Written scalar(ScalarNode node, String path) {
         String text = node.getValue();
         Tag tag = node.getTag();
+        if (hasEmptyTag(node)) {
+            throw fault(node, path, "begins with !, which YAML drops; write the whole value in quotes");
+        }
         if (tag.equals(Tag.STR)) {
             return new Written(text, text, folding.joinsLines(node));
         }
@@ -119,6 +129,14 @@ final class YamlDocument {
             return new Written(number(text), text);
         }
         throw fault(node, path, "has the unsupported tag " + tag);
+    }
+
+    /** The node does not keep the tag {@code !}, but its mark points at it. */
+    private static boolean hasEmptyTag(ScalarNode node) {
+        Mark start = node.getStartMark().orElseThrow();
+        int[] text = start.getBuffer();
+        int at = start.getPointer();
+        return at < text.length && text[at] == '!' && (at + 1 == text.length || Character.isWhitespace(text[at + 1]));
     }
 
     /** The number in JSON's syntax, or a {@link Problem} if JSON cannot express it. */

@@ -8,6 +8,7 @@ import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.file.JobParents;
 import io.dkron.cli.print.Safe;
+import io.dkron.core.job.JobScript;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,8 @@ final class JobGetCommand extends ApiCommand {
         lines.put("Metadata", JobText.pairs(Fields.texts(job, "metadata"), ""));
         lines.put("Executor", Fields.text(job, "executor"));
         Fields.texts(job, "executor_config")
-                .forEach((key, value) -> lines.put("  " + Safe.text(key), Safe.text(value)));
+                .forEach((key, value) ->
+                        lines.put("  " + Safe.text(key), key.equals(JobScript.KEY) ? value : Safe.text(value)));
         lines.put("Parameters", parameters(job));
         policies(job, lines);
         int width = lines.keySet().stream().mapToInt(String::length).max().orElse(0) + 2;

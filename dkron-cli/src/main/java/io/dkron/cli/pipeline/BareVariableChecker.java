@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** Refuses {@code ${x}} in a step where only {@code ${var:x}} is declared: a shell would replace it by nothing. Stateless. */
 final class BareVariableChecker {
-    private static final Pattern BARE = Pattern.compile("\\$\\{([A-Za-z_][\\w-]*+)}");
+    private static final Pattern BARE = Pattern.compile("\\$\\{([A-Za-z_][\\w-]*+)(?:}|:[-=?+])");
     private static final List<String> CODE_KEYS = List.of("run", JobScript.KEY, "command");
 
     private BareVariableChecker() {}

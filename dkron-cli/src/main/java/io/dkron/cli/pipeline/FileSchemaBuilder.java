@@ -1,9 +1,9 @@
 package io.dkron.cli.pipeline;
 
-import io.dkron.core.job.MisfirePolicy;
 import io.dkron.core.job.JobField;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
+import io.dkron.core.job.MisfirePolicy;
 import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.job.ValueSchema;
 import io.dkron.core.json.Json;

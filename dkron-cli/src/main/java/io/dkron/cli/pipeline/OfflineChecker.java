@@ -48,7 +48,7 @@ public final class OfflineChecker {
             return unknown;
         }
         try {
-            JobJson.parse(job.json(), READING);
+            JobJson.parse(job.withSafeDefaults().json(), READING);
             return List.of();
         } catch (InvalidInputException e) {
             return e.problems();

@@ -139,9 +139,17 @@ class RenderCommandTest extends CommandTest {
                   - {name: d, run: x, all_nodes: true}
                   - {name: e, run: x, wave: {size: 2}}
                   - {name: f, executor: worker, executor_config: {app: shop, method: pay}}
+                  - {name: g, run: x, all_nodes: false}
                 """).values())
                 .extracting(job -> job.tags().toString())
-                .containsExactly("{dkron_node=true:1}", "{disk=ssd:1}", "{disk=ssd, role=web:3}", "{}", "{}", "{}");
+                .containsExactly(
+                        "{dkron_node=true:1}",
+                        "{disk=ssd:1}",
+                        "{disk=ssd, role=web:3}",
+                        "{}",
+                        "{}",
+                        "{}",
+                        "{dkron_node=true:1}");
     }
 
     @Test

@@ -42,6 +42,9 @@ class ScriptFilesTest extends CommandTest {
                 arguments("run: >\n  a\n  b", "run: is written on several lines"),
                 arguments("run: >-\n  a\n\n  b\n\nretries: 1", "run: is written on several lines"),
                 arguments("run: ''", "run: is empty"),
+                arguments("run: ! grep -q ERROR log", "run: begins with !"),
+                arguments("run: #!/bin/bash\n  a", "run: begins with a #! line"),
+                arguments("run:\n  #!/bin/bash\n  a", "run: begins with a #! line"),
                 arguments("run: '#!/bin/sh a'", "run: needs an interpreter"),
                 arguments("run: a\nexecutor: http", "run: works only with"),
                 arguments("run: a\nexecutor_config: {script: b}", "run: cannot be combined"),
@@ -67,6 +70,8 @@ class ScriptFilesTest extends CommandTest {
                 "run:\n  a\n\nretries: 1",
                 "run: >\n  a\n\n\nretries: 1",
                 "run: \"a\\nb\"",
+                "run: '! a'",
+                "run: !!str a",
                 "run: a\ndescription: >\n  a\n  b",
                 COMMAND + "|\n    a",
                 COMMAND + "|\n    a\n    b $DKRON_JOB\n  shell: true",
@@ -79,7 +84,13 @@ class ScriptFilesTest extends CommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"run: a ${x}", "run: a\nexecutor_config: {env: {x: 'b${x}'}}", "run: a\nowner: b${x}"})
+    @ValueSource(
+            strings = {
+                "run: a ${x}",
+                "run: a ${x:-2}",
+                "run: a\nexecutor_config: {env: {x: 'b${x}'}}",
+                "run: a\nowner: b${x}"
+            })
     void aVariableOfTheFileNeedsItsPrefix(String fields) {
         assertThat(step(fields).ends(1).err()).contains("is written ${var:x}");
     }

@@ -1,5 +1,6 @@
 package io.dkron.core.cluster;
 
+import io.dkron.core.job.TagCounts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -88,21 +89,6 @@ public final class TargetSelector {
 
     /** The smallest count of the tags; {@code Integer.MAX_VALUE} if there is none, 0 if one is invalid. */
     public static int count(Map<String, String> tags) {
-        int smallest = Integer.MAX_VALUE;
-        for (String tag : tags.values()) {
-            int colon = tag.indexOf(':');
-            if (colon >= 0 && tag.indexOf(':', colon + 1) < 0) { // with two colons there is no count
-                smallest = Math.min(smallest, number(tag.substring(colon + 1)));
-            }
-        }
-        return smallest;
-    }
-
-    private static int number(String text) {
-        try {
-            return Math.max(0, Integer.parseInt(text));
-        } catch (NumberFormatException e) {
-            return 0; // no members, as in Dkron, for jobs stored before counts were checked
-        }
+        return TagCounts.smallest(tags);
     }
 }

@@ -1,7 +1,6 @@
 package io.dkron.core.job;
 
 import io.dkron.core.cluster.Member;
-import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.InvalidInputException;
@@ -100,7 +99,7 @@ final class JobReader {
     private void checkAllNodes(JobDefinition job) {
         String key = SafeDefaults.ALL_NODES;
         if (in.has(key) && WorkerTarget.of(job).isEmpty()) {
-            boolean counted = TargetSelector.counted(job.tags());
+            boolean counted = TagCounts.smallest(job.tags()) != TagCounts.ALL;
             if (in.bool(key, !counted) == counted) {
                 add(new Problem(
                         key,

@@ -1,7 +1,6 @@
 package io.dkron.core.job;
 
 import io.dkron.core.cluster.Member;
-import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.Profile;
@@ -86,18 +85,18 @@ public final class SafeDefaults {
         return runsOnAllMatchingNodes(job) && !has(job, ALL_NODES) && !wantsAllNodes(job);
     }
 
-    /** On how many nodes the job runs at most; {@code Integer.MAX_VALUE} for all that match. */
+    /** On how many nodes the job runs at most; {@link TagCounts#ALL} for all that match. */
     public static int maxNodes(Map<String, Object> job) {
         if (WorkerTarget.EXECUTOR.equals(job.get("executor"))) {
             return 1;
         }
         Map<String, String> tags = new LinkedHashMap<>();
         section(job, TAGS).forEach((key, value) -> tags.put(key, value.toString()));
-        return TargetSelector.count(tags);
+        return TagCounts.smallest(tags);
     }
 
     private static boolean runsOnAllMatchingNodes(Map<String, Object> job) {
-        return maxNodes(job) == Integer.MAX_VALUE;
+        return maxNodes(job) == TagCounts.ALL;
     }
 
     private static boolean wantsAllNodes(Map<String, Object> job) {

@@ -38,9 +38,11 @@ public record TaskResult(
                 ended.processorErrors().stream().anyMatch(ResultValues::isNote));
     }
 
-    /** The result of an attempt, or its fault if the task's record cannot keep it whole. */
-    public static ResultValues checked(ResultValues result) {
-        return result.values().isEmpty() || Json.write(result.values()).length <= MAX_VALUES
+    /** The result of an execution, or its fault if it belongs to a task whose record cannot keep it whole. */
+    public static ResultValues checked(Execution execution, ResultValues result) {
+        return execution.input().task().isEmpty()
+                        || result.values().isEmpty()
+                        || Json.write(result.values()).length <= MAX_VALUES
                 ? result
                 : ResultValues.invalid("it is larger than " + (MAX_VALUES >> 10)
                         + " KiB as JSON, the limit for tasks; store the data elsewhere and pass on its name");

@@ -2,6 +2,7 @@ package io.dkron.core.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -20,6 +21,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CalendarsTest {
@@ -126,6 +128,39 @@ class CalendarsTest {
         bench.save(monthly(DayRules.OnExcluded.SKIP).days(DayRules.NONE));
 
         assertThat(paidInMarch()).containsExactly("03-02");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void p18AnotherSpellingOfTheSameTimesDoesNotRepeatARun(boolean inOneSave) {
+        set("03-03");
+        bench.save(monthly(DayRules.OnExcluded.BEFORE));
+        passUntilNoonOf(2);
+        if (!inOneSave) {
+            bench.save(monthly(DayRules.OnExcluded.AFTER));
+        }
+        bench.save(monthly(DayRules.OnExcluded.AFTER).schedule("0 0 9 3 * ?").timezone("Europe/London"));
+        bench.save(monthly(DayRules.OnExcluded.AFTER).timezone("UTC"));
+
+        assertThat(paidInMarch()).containsExactly("03-02");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SKIP, 06-09, 3", "AFTER, 03-03, 4", "BEFORE, 03-03, 2"})
+    void p18ARunThatWaitsForItsNodeOutlastsEditsThatDoNotMoveIt(DayRules.OnExcluded move, String holiday, int day) {
+        set(holiday);
+        bench.members(bench.member("node1"), bench.member("node2", MemberStatus.FAILED));
+        JobDefinition.Builder job = monthly(move).tags(Map.of("n", "node2")).set(JobFields.MISFIRE_GRACE, "unlimited");
+        bench.save(job);
+        passUntilNoonOf(day);
+
+        set(holiday, "06-10");
+        bench.save(job.timezone("UTC").set(JobFields.EXPIRES_AT, Optional.of(Instant.parse("2030-01-01T00:00:00Z"))));
+        assertThat(bench.executions("pay")).isEmpty();
+        bench.members(bench.member("node1"), bench.member("node2"));
+
+        assertThat(bench.orders).hasSize(1);
+        assertThat(paidInMarch()).containsExactly("03-0" + day);
     }
 
     @Test

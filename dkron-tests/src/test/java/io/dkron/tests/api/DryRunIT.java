@@ -49,7 +49,8 @@ class DryRunIT {
     }
 
     private void save(String name, String team, String more) {
-        put("/v1/jobs/" + name, job(name, team, more));
+        created.add(0, "/v1/jobs/" + name);
+        expect(201, admin, "PUT", "/v1/jobs/" + name + "?safe_values", job(name, team, more)); // as apply would
     }
 
     private static String job(String name, String team, String more) {

@@ -142,7 +142,9 @@ class EditorIT {
         for (JsonNode group : table.get("groups")) {
             unfold(group.get("name").asText());
         }
-        visitor.at(".advanced > summary").all().forEach(Locator::click);
+        for (Locator closed = visitor.at(".advanced:not([open]) > summary"); closed.count() > 0; ) {
+            closed.first().click();
+        }
         for (JsonNode field : table.get("fields")) {
             String name = field.get("name").asText().replace("concurrency", "overlap"); // they share a control
             List<String> places = new ArrayList<>(List.of(name));
@@ -224,14 +226,12 @@ class EditorIT {
         unfold("executor", "targets", "output");
         assertThat(field("Time zone")).hasValue("America/New_York"); // that of the browser
         assertThat(visitor.at("[data-group=targets] .preview"))
-                .containsText("3 nodes match now, and 1 of them runs it.");
+                .containsText("5 nodes match now, and 1 of them runs it.");
         button("Remove dkron_node").click();
         button("Add a tag").click();
         visitor.page.keyboard().type("role");
         press("Tab");
         visitor.page.keyboard().type("web");
-        press("Tab");
-        visitor.page.keyboard().type("1");
         assertThat(visitor.at("[data-group=targets] .preview"))
                 .containsText("1 node matches now, and all of them run it.");
         assertThat(visitor.at("[data-group=targets] .preview .chip")).hasText(Site.AGENT);
@@ -257,6 +257,30 @@ class EditorIT {
         Assertions.assertThat(job.at("/executor_config/env").asText()).isEqualTo("WORD=kept-secret");
         Assertions.assertThat(job.get("processors")).hasSize(1);
         Assertions.assertThat(visitor.complaintsButRequests()).isEmpty();
+    }
+
+    @Test
+    void aNewJobGetsTheSafeValuesUnlessItChoosesOthers() {
+        opened("/ui/jobs/new");
+        button("JSON").click();
+        visitor.at("#job-json").fill("""
+                {"name": "form-pasted", "schedule": "@manually", "executor": "http",
+                 "executor_config": {"method": "GET", "url": "http://localhost:1/"}}""");
+        press("Control+s");
+        visitor.page.waitForURL("**/ui/jobs/form-pasted");
+        JsonNode pasted = stored("form-pasted");
+        Assertions.assertThat(pasted.get("tags").toString()).isEqualTo("{\"dkron_node\":\"true:1\"}");
+        Assertions.assertThat(pasted.at("/executor_config/expectCode").asText()).isEqualTo("2xx");
+
+        opened("/ui/jobs/new", "targets");
+        field("Name").fill("form-everywhere");
+        field("Script").fill("true");
+        field("Schedule").fill("@manually");
+        field("Run on all matching nodes").check();
+        assertThat(visitor.at("[data-group=targets] .preview")).containsText("all of them run it");
+        press("Control+s");
+        visitor.page.waitForURL("**/ui/jobs/form-everywhere");
+        Assertions.assertThat(stored("form-everywhere").get("tags").toString()).isEqualTo("{\"dkron_node\":\"true\"}");
     }
 
     @Test

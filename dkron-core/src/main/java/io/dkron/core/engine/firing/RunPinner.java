@@ -3,8 +3,10 @@ package io.dkron.core.engine.firing;
 import io.dkron.core.engine.ScheduleTimetables;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobState;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.schedule.BoundSchedule;
 import io.dkron.core.schedule.CalendarEdit;
 import io.dkron.core.schedule.DayRules;
@@ -13,19 +15,28 @@ import io.dkron.core.schedule.WorkCalendar;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Says which pinned runs a job has after an edit; see {@link CalendarEdit}. Ask it before the edit. It changes nothing. */
 public record RunPinner(Jobs jobs) {
 
-    /** Pins name the instants of one schedule, so they end with it. */
+    /** A pin ends when the job's schedule and zone no longer name its instant, however they are written. */
     public List<PinnedRun> afterSave(JobEntry entry, JobDefinition saved, Instant now) {
         JobDefinition old = entry.definition();
-        if (!old.schedule().equals(saved.schedule()) || !old.timezone().equals(saved.timezone())) {
-            return List.of();
+        List<PinnedRun> pinned =
+                old.days().equals(saved.days()) && old.startsAt().equals(saved.startsAt())
+                        ? entry.state().pinned()
+                        : pins(entry, saved, jobs.calendars(), now);
+        if (pinned.isEmpty()) {
+            return pinned;
         }
-        return old.days().equals(saved.days()) && old.startsAt().equals(saved.startsAt())
-                ? entry.state().pinned()
-                : pins(entry, saved, jobs.calendars(), now);
+        Timetable plain = jobs.timetable(new Job(
+                saved.with().days(DayRules.NONE).build(),
+                entry.state().with().pinned(List.of()).build()));
+        return pinned.stream()
+                .filter(pin -> plain.kind() != Timetable.Kind.PERIOD
+                        && plain.next(pin.scheduled().minusNanos(1)).equals(Optional.of(pin.scheduled())))
+                .toList();
     }
 
     /** @param calendars all of them, as they will be */
@@ -46,11 +57,15 @@ public record RunPinner(Jobs jobs) {
         if (!DayRules.canMove(plain.schedule())) {
             return List.of();
         }
+        // A run that is due counts as decided: it goes on waiting, or is decided before the edit.
         return new CalendarEdit(
                         ScheduleTimetables.onDays(old, plain, jobs.calendars()).with(state.pinned()),
                         ScheduleTimetables.onDays(edited, plain, calendars),
                         entry.undecidedFrom(now),
-                        state.lastDue())
+                        state.next()
+                                .filter(due -> !due.isAfter(now))
+                                .map(due -> now)
+                                .or(state::lastDue))
                 .pins();
     }
 

@@ -6,6 +6,7 @@ import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.firing.ClockRules;
+import io.dkron.core.engine.firing.DueRunRule;
 import io.dkron.core.engine.firing.Firing;
 import io.dkron.core.engine.firing.RunPinner;
 import io.dkron.core.engine.run.LostNodes;
@@ -155,18 +156,20 @@ public final class Saving {
         }
         JobDefinition old = stored.get().definition();
         JobState state = stored.get().state();
-        Instant anchor = startsAnew(old, definition, state) ? now.truncatedTo(ChronoUnit.SECONDS) : state.anchor();
+        Instant anchor = state.anchor();
         Optional<Instant> next = state.next();
         Optional<Instant> lastDue = state.lastDue();
         List<PinnedRun> pinned = state.pinned();
         if (retimed(old, definition)) {
-            pinned = new RunPinner(jobs).afterSave(stored.get(), definition, now);
-            Job edited = new Job(
-                    definition, state.with().anchor(anchor).pinned(pinned).build());
+            Job edited = withNewTimes(stored.get(), definition, now);
+            anchor = edited.state().anchor();
+            pinned = edited.state().pinned();
             lastDue = lastDue.filter(due -> ClockRules.blocks(jobs.timetable(edited), due, now));
-            next = findNext
-                    ? jobs.nextFiring(edited, lastDue.filter(now::isBefore).orElse(now))
-                    : Optional.empty();
+            if (!leavesDueRuns(stored.get(), definition, now)) {
+                next = findNext
+                        ? jobs.nextFiring(edited, lastDue.filter(now::isBefore).orElse(now))
+                        : Optional.empty();
+            }
         }
         return new Job(
                 definition,
@@ -181,6 +184,24 @@ public final class Saving {
                         .pinned(pinned)
                         .next(next)
                         .build());
+    }
+
+    /** The job with all that its timetable depends on after the save. */
+    private Job withNewTimes(JobEntry stored, JobDefinition saved, Instant now) {
+        JobState state = stored.state();
+        Instant anchor =
+                startsAnew(stored.definition(), saved, state) ? now.truncatedTo(ChronoUnit.SECONDS) : state.anchor();
+        return new Job(
+                saved,
+                state.with()
+                        .anchor(anchor)
+                        .pinned(new RunPinner(jobs).afterSave(stored, saved, now))
+                        .build());
+    }
+
+    private boolean leavesDueRuns(JobEntry stored, JobDefinition saved, Instant now) {
+        return new DueRunRule(jobs)
+                .isUnaffected(stored, saved, () -> jobs.timetable(withNewTimes(stored, saved, now)), now);
     }
 
     /** Enabling a job within its schedule's grace period counts like saving it then, unless it has fired. */
@@ -205,11 +226,12 @@ public final class Saving {
 
     /**
      * Saves a definition that was not refused. Firings that are due by now are decided first. Those that wait for their nodes go
-     * on waiting, unless the schedule changes.
+     * on waiting, unless the save changes their times.
      */
     public JobEntry save(JobDefinition definition, Instant now, ChangeLog.Recorder recorder) {
         jobs.find(definition.name())
-                .ifPresent(e -> firing.beforeSave(e, definition, retimed(e.definition(), definition), now));
+                .ifPresent(e -> firing.beforeSave(
+                        e, definition, retimed(e.definition(), definition) && !leavesDueRuns(e, definition, now), now));
         jobs.find(definition.name())
                 .ifPresent(e -> new ScheduleChangeRecorder(jobs, writes).beforeEdit(e, definition, now));
         Job merged = merged(definition, true, now);

@@ -1,14 +1,18 @@
 package io.dkron.core.engine.request;
 
+import io.dkron.core.engine.ScheduleTimetables;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.firing.DueRunRule;
 import io.dkron.core.engine.firing.Firing;
 import io.dkron.core.engine.firing.RunPinner;
 import io.dkron.core.engine.run.ScheduleChangeRecorder;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.kind.RecordChange;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.schedule.PinnedRun;
@@ -17,6 +21,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Moves the next firings of jobs when their calendar changes. */
 public record CalendarHooks(Writes writes, Jobs jobs, Firing firing) implements RecordHooks<WorkCalendar> {
@@ -31,7 +36,9 @@ public record CalendarHooks(Writes writes, Jobs jobs, Firing firing) implements 
         change.value()
                 .ifPresent(calendar -> edited.put(change.name(), calendar)); // one that has users cannot be deleted
         for (JobEntry entry : users) {
-            firing.upTo(entry, now); // by the calendar as it was
+            if (!WorkOwner.of(entry.name()).call(() -> leavesDueRuns(entry, edited, now))) {
+                firing.upTo(entry, now); // by the calendar as it was
+            }
             writes.endStep();
             new ScheduleChangeRecorder(jobs, writes).record(entry, now);
             WorkOwner.of(entry.name()).run(() -> pin(entry, edited, now));
@@ -42,6 +49,15 @@ public record CalendarHooks(Writes writes, Jobs jobs, Firing firing) implements 
             writes.part(); // each new leader retimes all jobs with calendars
             jobs.retime(entry, now);
         }
+    }
+
+    private boolean leavesDueRuns(JobEntry entry, Map<String, WorkCalendar> edited, Instant now) {
+        Supplier<Timetable> timetable = () -> {
+            List<PinnedRun> pinned = new RunPinner(jobs).afterCalendarChange(entry, edited, now);
+            Job job = entry.job().with(entry.state().with().pinned(pinned).build());
+            return new ScheduleTimetables(entry.timetable().zone()).of(job, edited);
+        };
+        return new DueRunRule(jobs).isUnaffected(entry, entry.definition(), timetable, now);
     }
 
     /** Pins are stored before the calendar. If that is then lost in a crash, each pinned run still takes place once. */

@@ -184,7 +184,7 @@ public final class Reports {
     }
 
     private ResultValues storable(Execution execution, ResultValues sent) {
-        ResultValues result = execution.input().task().isPresent() ? TaskResult.checked(sent) : sent;
+        ResultValues result = TaskResult.checked(execution, sent);
         return result.values().isEmpty()
                         || sizes.holdsResult(
                                 execution.with().result(result.values()).build())

@@ -11,7 +11,9 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.job.VariableWarnings;
+import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
@@ -307,8 +309,15 @@ public class JobsResource {
      */
     private record Saving(int status, boolean whole, Optional<Job> before) {}
 
+    private byte[] sentJob(Call call, InputStream body) {
+        byte[] sent = Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY));
+        return call.query().flag("safe_values")
+                ? Json.write(SafeDefaults.apply(Json.object(Json.readSent(sent))))
+                : sent;
+    }
+
     private CompletionStage<Response> save(Call call, InputStream body, Optional<String> pathName) {
-        byte[] bytes = Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY));
+        byte[] bytes = sentJob(call, body);
         JobJson.Reading reading = JobJson.Reading.of(call.dialect(), jobs::exists);
         JobJson.Parsed parsed =
                 accepted(call, JobJson.parse(bytes, pathName.map(reading::named).orElse(reading)));
@@ -368,7 +377,7 @@ public class JobsResource {
     @ReadOnly
     public CompletionStage<Response> validate(@Context HttpServletRequest http, InputStream body) {
         Call call = Call.of(http);
-        byte[] bytes = Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY));
+        byte[] bytes = sentJob(call, body);
         JobJson.Parsed parsed = accepted(call, JobJson.parse(bytes, JobJson.Reading.of(call.dialect(), jobs::exists)));
         Request request = Headers.request(call);
         Optional<Job> before = pipelines.beforeSave(call, parsed.definition().name());

@@ -10,10 +10,13 @@ import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.WorkerTarget;
+import io.dkron.core.problem.Problem;
 import io.dkron.core.verdict.BranchGuardBuilder;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
+import io.dkron.jaxrs.message.Query;
+import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemAnswers;
@@ -64,7 +67,7 @@ public class ManualRuns {
         Request request = Headers.request(call);
         boolean evenDisabled = call.v1();
         boolean inTurn = call.query().flag("queue");
-        boolean force = call.query().flag("force");
+        boolean force = isForced(call.query());
         return Failures.answered(
                 call,
                 runs.run(
@@ -149,5 +152,15 @@ public class ManualRuns {
                         ProblemType.NO_TARGET,
                         "No worker of the application " + target.app() + " has the method " + target.method() + "."))
                 .orElseGet(() -> OutcomeMapper.of(call, outcome));
+    }
+
+    /** Stricter than other flags, since {@code force=no} must not start a second run. */
+    private static boolean isForced(Query query) {
+        if (query.value("force")
+                .filter(value -> !value.matches("(?i)true|false|1|0"))
+                .isPresent()) {
+            throw ApiProblem.parameters(List.of(new Problem("force", "must be true or false")));
+        }
+        return query.flag("force");
     }
 }

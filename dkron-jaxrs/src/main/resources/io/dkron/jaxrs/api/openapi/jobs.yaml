@@ -93,6 +93,7 @@ paths:
         - $ref: '#/components/parameters/Runoncreate'
         - $ref: '#/components/parameters/DryRun'
         - $ref: '#/components/parameters/Strict'
+        - $ref: '#/components/parameters/SafeValues'
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/JobUid'
         - $ref: '#/components/parameters/IfNoneMatch'
@@ -170,6 +171,7 @@ paths:
       parameters:
         - {name: count, in: query, schema: {type: integer}}
         - $ref: '#/components/parameters/Strict'
+        - $ref: '#/components/parameters/SafeValues'
         - $ref: '#/components/parameters/AsSave'
       requestBody:
         required: true
@@ -209,6 +211,7 @@ paths:
         - $ref: '#/components/parameters/Runoncreate'
         - $ref: '#/components/parameters/DryRun'
         - $ref: '#/components/parameters/Strict'
+        - $ref: '#/components/parameters/SafeValues'
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/JobUid'
         - $ref: '#/components/parameters/IfNoneMatch'

@@ -60,6 +60,11 @@ components:
       schema: {type: string}
     AsSave: {name: as_save, in: query, description: refuse all that a save by this caller would, schema: {type: string}}
     DryRun: {name: dry_run, in: query, description: check only, schema: {type: string}}
+    SafeValues:
+      name: safe_values
+      in: query
+      description: add the safe values that the job does not state, as for a job file; the key all_nodes keeps it on all matching nodes
+      schema: {type: string}
     Strict:
       name: strict
       in: query
