@@ -14,6 +14,7 @@ import io.dkron.core.job.SecretUse;
 import io.dkron.core.job.ShellEnv;
 import io.dkron.core.text.GoBool;
 import io.dkron.core.time.GoDuration;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -82,6 +83,7 @@ record ShellCommand(
             new ConfigKey(
                     "code_page", false, false, "On Windows, the code page of output that is not UTF-8, such as 1252."));
 
+    private static final File BASH = new File("/bin/bash");
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
     /** @param directory the run's own */
@@ -95,6 +97,10 @@ record ShellCommand(
                             ? ". If it is one, the node runs in a locale without these characters: start it with LC_ALL=C.UTF-8"
                             : ""));
         }
+    }
+
+    private static Optional<List<String>> inBash(JobScript script) {
+        return BASH.canExecute() ? script.wordsForBash(BASH.getPath()) : Optional.empty();
     }
 
     private static ShellCommand read(RunOrder order, Path directory, Accounts accounts, CommandInterpreter interpreter)
@@ -128,7 +134,7 @@ record ShellCommand(
         env.add(Map.entry("ENV_JOB_NAME", order.job().value()));
         return new ShellCommand(
                 JobScript.code(config),
-                program.argv(),
+                script.flatMap(ShellCommand::inBash).orElse(program.argv()),
                 env,
                 cwd,
                 payload(config.getOrDefault("payload", "")),

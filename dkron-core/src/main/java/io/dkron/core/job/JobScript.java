@@ -1,5 +1,6 @@
 package io.dkron.core.job;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -140,6 +141,17 @@ public final class JobScript {
             return inSystemShell(arguments, arguments);
         }
         return "exec " + quoted(interpreter) + " \"$1\"";
+    }
+
+    /** For a node that has this bash, where it saves the process that chooses a shell. Empty with a {@code #!} line. */
+    public Optional<List<String>> wordsForBash(String bash) {
+        if (!interpreter.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> words = new ArrayList<>(List.of(bash));
+        words.addAll(List.of(BASH_AS_SH.split(" ")));
+        words.addAll(List.of("-c", GUARDS + text, "sh"));
+        return Optional.of(words);
     }
 
     /** As {@link #command}, but it writes the {@link #file} itself, which lasts as long as the container. */
