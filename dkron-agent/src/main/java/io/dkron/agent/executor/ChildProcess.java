@@ -10,7 +10,6 @@ import io.dkron.agent.process.Programs;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunOrder;
-import io.dkron.core.execution.RunVariables;
 import io.dkron.core.executor.RunContext;
 import io.dkron.core.job.SecretValues;
 import java.io.ByteArrayOutputStream;
@@ -55,10 +54,9 @@ final class ChildProcess {
             }
         }
         Optional<CodePage> codePage = interpreter.codePage(order.config().getOrDefault("code_page", ""));
-        ShellCommand command = ShellCommand.of(order, context.directory(), new Accounts(), interpreter)
-                .withRunVariables(context);
+        ShellCommand command = ShellCommand.of(order, context.directory(), new Accounts(), interpreter);
         try {
-            ProcessBuilder builder = builder(context, ScriptFile.write(command, context.directory()), interpreter);
+            ProcessBuilder builder = builder(context, JobDirectory.prepare(command, context), interpreter);
             new RunFiles(context.directory()).claim(); // or a node that has /proc after a restart would start it again
             return new ChildProcess(context, launcher.launch(builder), codePage);
         } catch (IOException | IllegalArgumentException e) {
@@ -73,21 +71,16 @@ final class ChildProcess {
         InheritedEnvironment.ofThisProcess().apply(builder.environment());
         BiConsumer<String, String> set = (name, value) -> interpreter.setVariable(builder.environment(), name, value);
         ShellCommand.secrets(context.order()).forEach(set);
-        Optional<byte[]> task = context.order().variables().payloadFile();
-        if (task.isPresent()) {
-            set.accept(
-                    RunVariables.PAYLOAD, write(context, "payload", task.get()).toString());
-        }
         command.env().forEach(variable -> set.accept(variable.getKey(), variable.getValue()));
         // From a file, since a pipe would end early if the node crashed.
         return builder.redirectInput(
                 command.payload().isPresent()
-                        ? write(context, "input", command.payload().get())
+                        ? writeInput(context, command.payload().get())
                         : ProcessBuilder.Redirect.DISCARD.file());
     }
 
-    private static File write(RunContext context, String name, byte[] content) throws IOException {
-        Path file = context.directory().resolve(name).toAbsolutePath();
+    private static File writeInput(RunContext context, byte[] content) throws IOException {
+        Path file = context.directory().resolve("input").toAbsolutePath();
         PrivateFiles.write(file, content);
         return file.toFile();
     }

@@ -2,7 +2,6 @@ package io.dkron.agent.executor;
 
 import io.dkron.agent.platform.PosixInterpreter;
 import io.dkron.agent.process.Programs;
-import io.dkron.core.execution.RunVariables;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -58,15 +57,14 @@ final class OrderScript {
     }
 
     String of(ShellCommand command) throws IOException {
-        return of(command, List.of(), false);
+        return of(command, List.of());
     }
 
     /**
      * @param wrapped see {@link SecretScript}
-     * @param task whether the run has the file {@code payload}
      * @throws IOException if this machine's {@code env} cannot set the variables
      */
-    String of(ShellCommand command, List<String> wrapped, boolean task) throws IOException {
+    String of(ShellCommand command, List<String> wrapped) throws IOException {
         StringBuilder script = new StringBuilder(512)
                 .append("IFS= read -r _dk_me </proc/self/stat\n")
                 .append("echo \"$_dk_me\" >>\"$_dk_d/claim\" || exit 125\n");
@@ -74,19 +72,6 @@ final class OrderScript {
             script.append("chmod 622 /proc/self/fd/1\n"); // or that user could not open the pipe as /dev/stderr
         }
         script.append("cd ").append(quote(command.cwd().toString())).append(" || exit 125\n");
-        if (command.user().isPresent()) {
-            // Its user cannot enter the run's directory, but can open the files through descriptors of the first
-            // process.
-            script.append("exec 8<\"$_dk_d/result\" 6<\"$_dk_d/retry\"\n")
-                    .append("export " + RunVariables.RESULT + "=\"/proc/${_dk_me%% *}/fd/8\"\n")
-                    .append("export " + RunVariables.RETRY + "=\"/proc/${_dk_me%% *}/fd/6\"\n");
-        }
-        if (task && command.user().isPresent()) { // likewise; not 9, which scripts take for flock
-            script.append("exec 7<\"$_dk_d/payload\"\n")
-                    .append("export " + RunVariables.PAYLOAD + "=\"/proc/${_dk_me%% *}/fd/7\"\n");
-        } else if (task) {
-            script.append("export " + RunVariables.PAYLOAD + "=\"$_dk_d/payload\"\n");
-        }
         String env = variables(command, wrapped, script);
         script.append("exec 4>&-").append(env).append(' ').append(quote(setsid.toString()));
         command.user()

@@ -25,11 +25,11 @@ import java.util.stream.Collectors;
 
 /**
  * The files by which a node and a run's supervisor communicate, in the run's directory: {@code order}, what to execute;
- * {@code input}; {@code payload}, of a task; {@code claim}, which only the one that starts the run can create; {@code status}, how it ended,
+ * {@code input}; {@code claim}, which only the one that starts the run can create; {@code status}, how it ended,
  * preallocated; {@code pipe}, for output with secrets; {@code copier}, the pid of the process that writes the output,
  * and {@code lost} if that has failed;
  * {@code stop}, once the node has signalled the run;
- * {@code result} and {@code retry}, which the process creates unless it runs as another user;
+ * {@code result} and {@code retry}, see {@link JobDirectory};
  * {@code result-masked}, the supervisor's copy of the result without secrets. They outlive both.
  */
 final class RunFiles {
@@ -82,27 +82,14 @@ final class RunFiles {
     /**
      * Writes everything that the supervisor reads. The files are written in place, so no supervisor may be able to
      * start the run meanwhile: either none knows of it yet, or the caller holds the claim.
-     *
-     * @param taskPayload empty if the run is no task
      */
-    void prepare(ShellCommand command, OrderScript script, SecretScript secret, Optional<byte[]> taskPayload)
-            throws IOException {
+    void prepare(ShellCommand command, OrderScript script, SecretScript secret) throws IOException {
         if (secret.isPresent()) {
             script.checkFilter();
             secrets = secret.lines();
         }
-        if (!Files.isDirectory(directory)) {
-            PrivateFiles.folder(directory);
-        }
-        if (command.payload().isPresent()) {
-            writeForUser("input", command.payload().get(), command.user());
-        }
-        if (taskPayload.isPresent()) {
-            writeForUser("payload", taskPayload.get(), command.user());
-        }
-        if (command.user().isPresent()) {
-            writeForUser("result", new byte[0], command.user());
-            writeForUser("retry", new byte[0], command.user());
+        if (command.payload().isPresent()) { // the job may open it again, as /dev/stdin
+            writeForUser(directory.resolve("input"), command.payload().get(), command.user());
         }
         PrivateFiles.write(directory.resolve("status"), NO_STATUS);
         if (secret.isPresent()) {
@@ -111,8 +98,7 @@ final class RunFiles {
             SystemPrograms.mkfifo(pipe, "622"); // the job may run as any user; others cannot get into the directory
         }
         PrivateFiles.write(
-                directory.resolve("order"),
-                script.of(command, secret.wrapped(), taskPayload.isPresent()).getBytes(StandardCharsets.UTF_8));
+                directory.resolve("order"), script.of(command, secret.wrapped()).getBytes(StandardCharsets.UTF_8));
     }
 
     /** What the supervisor reads from its pipe: secrets, which stand in no file, then the directory. */
@@ -120,11 +106,7 @@ final class RunFiles {
         return (secrets + directory.toAbsolutePath() + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The job has it open, but may open it again by its name, as {@code /dev/stdin}: so it belongs to the job's user. */
-    private void writeForUser(String name, byte[] content, Optional<Accounts.Account> user) throws IOException {
-        writeForUser(directory.resolve(name), content, user);
-    }
-
+    /** Writes a private file that belongs to the job's user. */
     static void writeForUser(Path file, byte[] content, Optional<Accounts.Account> user) throws IOException {
         PrivateFiles.write(file, content);
         if (user.isPresent()) {

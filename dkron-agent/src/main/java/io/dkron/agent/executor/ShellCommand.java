@@ -5,9 +5,7 @@ import io.dkron.agent.platform.CannotRunException;
 import io.dkron.agent.platform.CommandInterpreter;
 import io.dkron.agent.platform.Platform;
 import io.dkron.core.execution.RunOrder;
-import io.dkron.core.execution.RunVariables;
 import io.dkron.core.executor.ConfigKey;
-import io.dkron.core.executor.RunContext;
 import io.dkron.core.job.ByteSize;
 import io.dkron.core.job.JobScript;
 import io.dkron.core.job.SecretUse;
@@ -21,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +37,7 @@ import java.util.stream.Stream;
  * @param payload what stands on its input
  * @param user whom to run it as, if not as the node's own user
  * @param program where PATH has it, if that was looked up
- * @param scriptFile the content of the file that {@link ScriptFile} has to write, if any
+ * @param scriptFile the content of the file that {@link JobDirectory} has to write, if any
  */
 record ShellCommand(
         String text,
@@ -153,16 +150,7 @@ record ShellCommand(
     }
 
     /** With the variables that describe the run, except for those that the job sets. */
-    ShellCommand withRunVariables(RunContext context) {
-        Map<String, String> variables =
-                new HashMap<>(context.order().variables().environment());
-        context.traceParent().ifPresent(span -> variables.put("TRACEPARENT", span));
-        if (user.isEmpty()) { // another user reaches the files in another way; see OrderScript
-            variables.put(
-                    RunVariables.RESULT, context.resultFile().toAbsolutePath().toString());
-            variables.put(
-                    RunVariables.RETRY, context.retryFile().toAbsolutePath().toString());
-        }
+    ShellCommand withVariables(Map<String, String> variables) {
         return new ShellCommand(
                 text,
                 argv,

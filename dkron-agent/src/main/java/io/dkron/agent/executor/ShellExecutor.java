@@ -83,14 +83,10 @@ public final class ShellExecutor implements CommandExecutor, AutoCloseable {
         RunFiles files = new RunFiles(context.directory());
         try {
             SupervisorPool shells = supervisors(context);
-            ShellCommand command = ScriptFile.write(command(context), context.directory());
+            ShellCommand command = JobDirectory.prepare(command(context), context);
             ShellRun run = run(context, files, command);
             SecretScript secrets = SecretScript.of(context.order());
-            files.prepare(
-                    command,
-                    shells.orderScript(),
-                    secrets,
-                    context.order().variables().payloadFile());
+            files.prepare(command, shells.orderScript(), secrets);
             if (claimed) {
                 files.unclaim();
             }
@@ -180,8 +176,7 @@ public final class ShellExecutor implements CommandExecutor, AutoCloseable {
     }
 
     private ShellCommand command(RunContext context) throws CannotRunException {
-        return ShellCommand.of(context.order(), context.directory(), accounts, new PosixInterpreter())
-                .withRunVariables(context);
+        return ShellCommand.of(context.order(), context.directory(), accounts, new PosixInterpreter());
     }
 
     private ShellRun adopted(RunContext context, RunFiles files) {

@@ -265,7 +265,7 @@ final class ShellRun implements Run {
                 .thenCompose(remarked -> terminated)
                 .thenAccept(last -> {
                     if (context.order().config().containsKey("su")) {
-                        ScriptFile.delete(files.directory());
+                        JobDirectory.delete(files.directory());
                     }
                     finish.accept(last.filter(at::isBefore).orElse(at));
                 })

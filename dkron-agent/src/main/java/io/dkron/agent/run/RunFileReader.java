@@ -16,7 +16,7 @@ final class RunFileReader {
      * @throws IOException with a message for the run's owner
      */
     static byte[] read(Path file) throws IOException {
-        if (!file.toFile().exists()) { // most runs write none, and this way costs no exception
+        if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
             return new byte[0];
         }
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) { // opening a pipe would block all results

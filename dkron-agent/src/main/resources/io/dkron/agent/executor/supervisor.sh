@@ -70,6 +70,11 @@ _dk_drain() {
     if [ $_dk_n -lt 20 ]; then LC_ALL=C command eval 'sleep 0.001'; else command eval 'sleep 0.02'; fi
   done
 }
+# Copies a file that a job with su has written to the run's directory; see JobDirectory. One byte above the limit shows that it is too large.
+_dk_fetch() {
+  _dk_x=$_dk_d/job-directory/$1 _dk_to=$_dk_d/$1
+  [ -f "$_dk_x" ] && { [ ! -s "$_dk_x" ] || command eval 'head -c 32769 <"$_dk_x" >|"$_dk_to"' 2>/dev/null; }
+}
 # Room for a run: its copier, cat, its first process, and a child of that.
 ( ( ( (:) && :) && :) && :) || exit 1
 echo "H $3 ${_dk_me%% *}" >&4
@@ -99,6 +104,10 @@ while IFS= read -r _dk_d <&3; do
     fi
     ( umask "$_dk_u"; [ -z "$_dk_e" ] || _dk_export; . "$_dk_d/order" ) >&9 2>&1 3<&- 5<&- 9>&-
     _dk_s=$?
+    if [ -L "$_dk_d/job-directory" ] && ! { _dk_fetch result && _dk_fetch retry; }; then
+      echo 'dkron: the result or the retry file could not be stored' >&9
+      _dk_s=125
+    fi
     if [ -n "$_dk_e" ]; then
       # A restarted node has forgotten the secrets. It accepts the result only if masking has changed nothing.
       if [ -f "$_dk_d/result" ] && [ -s "$_dk_d/result" ]; then

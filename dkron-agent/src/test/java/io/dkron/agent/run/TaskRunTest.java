@@ -60,7 +60,7 @@ class TaskRunTest {
     @Tag("system")
     void anotherUserReadsItToo() {
         assumeTrue(USER.equals("root"), "only root may change its user");
-        RunOrder order = shell("exec 9</dev/null; " + SHOW, "su", "nobody", "cwd", "/", "env_secrets", "A=x");
+        RunOrder order = shell("exec 7</dev/null 9<&7; " + SHOW, "su", "nobody", "cwd", "/", "env_secrets", "A=x");
         try (TestNode node = new TestNode(directory)) {
             assertThat(text(node.run(task(order, PAYLOAD)))).isEqualTo(TASK_KEY + " 600 nobody\n" + PAYLOAD);
         }

@@ -149,22 +149,39 @@ class VariablesAndResultTest {
             assertThat(report.state()).isEqualTo(ExecutionState.SUCCESS);
             assertThat(report.result()).isEqualTo(ResultValues.NONE);
             assertInvalid(node.run(shell("mkfifo \"$DKRON_RESULT\"")), "it is not a regular file");
+            assertInvalid(node.run(shell("ln -s missing \"$DKRON_RESULT\"")), "it is not a regular file");
         }
     }
 
     @Test
     @Tag("system")
-    void anotherUserCanWriteItAlsoFromAChildWithoutOurDescriptors() {
+    void anotherUserCanWriteItWhateverItDoesWithItsDescriptors() {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root may change its user");
         try (TestNode node = new TestNode(directory)) {
             RunReport report = node.run(shell(
-                    "id -un | sed s/^/user=/ >\"$DKRON_RESULT\"; (exec 8<&-; echo b=2 >>\"$DKRON_RESULT\"); true",
+                    "id -un | sed s/^/user=/ >\"$DKRON_RESULT\"; exec 6>/dev/null 7>&6 8>&6;"
+                            + " echo b=2 >>\"$DKRON_RESULT\"",
                     "su",
                     "nobody",
                     "cwd",
                     "/"));
             assertThat(text(report)).isEmpty();
             assertThat(report.result().values()).isEqualTo(Map.of("user", "nobody", "b", "2"));
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void theResultOfAnotherUserIsNeitherCutNorLostSilently() {
+        assumeTrue("root".equals(System.getProperty("user.name")), "only root may change its user");
+        try (TestNode node = new TestNode(directory)) {
+            RunReport large = node.run(shell("yes a=1 | head -c 40000 >$DKRON_RESULT", "su", "nobody", "cwd", "/"));
+            assertThat(large.state()).isEqualTo(ExecutionState.FAILED);
+            assertThat(large.error()).startsWith("invalid result");
+
+            RunReport removed = node.run(shell("echo a=1 >$DKRON_RESULT; rm $DKRON_RESULT", "su", "root"));
+            assertThat(removed.state()).isEqualTo(ExecutionState.FAILED);
+            assertThat(text(removed)).contains("could not be stored");
         }
     }
 
@@ -261,7 +278,8 @@ class VariablesAndResultTest {
     void anotherUserCanWriteTheRetryFile() {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root may change its user");
         try (TestNode node = new TestNode(directory)) {
-            RunReport report = node.run(shell("echo never >$DKRON_RETRY; false", "su", "nobody", "cwd", "/"));
+            RunReport report =
+                    node.run(shell("exec 6>/dev/null; echo never >$DKRON_RETRY; false", "su", "nobody", "cwd", "/"));
             assertThat(report.details().forbidsRetry()).isTrue();
         }
     }
