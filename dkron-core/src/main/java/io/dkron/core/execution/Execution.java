@@ -1,6 +1,7 @@
 package io.dkron.core.execution;
 
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.time.Nanos;
 import java.time.Instant;
@@ -249,6 +250,11 @@ public record Execution(
     /** This execution without a node that follows it. */
     public Execution released() {
         return with().journal(NO_JOURNAL).build();
+    }
+
+    /** Whether it must not start before its job is enabled. A delivery's work waits for that, since few senders repeat one. */
+    public boolean awaitsEnabling(JobDefinition definition) {
+        return definition.disabledOrRetired() && key.isDelivery();
     }
 
     /** Whether it belongs to a wave that has not been given a time to start. */

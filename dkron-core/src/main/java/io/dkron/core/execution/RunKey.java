@@ -20,6 +20,9 @@ import java.util.regex.Pattern;
  * @param attempt from 1
  */
 public record RunKey(String jobUid, String cause, String node, int attempt) {
+    /** What the cause of a delivery's run begins with. */
+    public static final String DELIVERY = "hook:";
+
     private static final Pattern FIRING = Pattern.compile("(?:term:\\d+:)?due:(-?\\d+)");
 
     private static final String TRANSFER = "transfer:";
@@ -80,6 +83,11 @@ public record RunKey(String jobUid, String cause, String node, int attempt) {
     /** Whether a client asked for its run. */
     public boolean isRequested() {
         return cause.startsWith("request:");
+    }
+
+    /** Whether a delivery to the job's webhook started its run. */
+    public boolean isDelivery() {
+        return original().cause.startsWith(DELIVERY);
     }
 
     // Written out, since this is a key of many maps, and the first compiler makes slow code of the generated methods.

@@ -228,6 +228,9 @@ final class WaitExplainer {
     }
 
     private SituationReason ofWaiting(Job job, Execution run) {
+        if (run.state() == ExecutionState.WAITING && run.awaitsEnabling(job.definition())) {
+            return held(WAITING, "A delivery waits", job, WaitReason.INACTIVE, "");
+        }
         return switch (run.state() == ExecutionState.RUNNING
                 ? ExecutionWait.NODE
                 : ExecutionWait.of(run, facts.now())) {
@@ -276,6 +279,7 @@ final class WaitExplainer {
     Optional<Instant> nextRetry(Job job) {
         return unsettled(job).stream()
                 .filter(run -> run.state() == ExecutionState.WAITING && run.attempt() > 1)
+                .filter(run -> !run.awaitsEnabling(job.definition()))
                 .flatMap(run -> run.notBefore().stream())
                 .min(Comparator.naturalOrder());
     }

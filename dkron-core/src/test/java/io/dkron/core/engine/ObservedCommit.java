@@ -72,7 +72,12 @@ record ObservedCommit(
         return job.get(JobFields.ON_LOST) == OnLost.RETRY
                 && execution.repeats() < RepeatChecker.MAX_REPEATS
                 && !execution.cancelAsked()
-                && (execution.input().task().isPresent() || !job.disabledOrRetired());
+                && (isAcceptedWork(execution) || !job.disabledOrRetired());
+    }
+
+    /** Disabling a job only delays its tasks and the deliveries to its webhook. */
+    private static boolean isAcceptedWork(Execution execution) {
+        return execution.input().task().isPresent() || execution.key().cause().contains("hook:");
     }
 
     Optional<Job> job(JobName name, String uid) {

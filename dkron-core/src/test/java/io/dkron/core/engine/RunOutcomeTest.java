@@ -106,6 +106,29 @@ class RunOutcomeTest {
         assertThat(runs.deliveries("deploy")).containsExactly("b started", "a started");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theRetryOfADeliveryWaitsWhileItsJobIsDisabled(boolean failsFirst) {
+        runs.save("deploy", HOOK, failsFirst ? "'retries':1,'retry_delay':'5s'" : "'retries':1");
+        runs.deliver("deploy", "a");
+        if (failsFirst) {
+            queue.finish("deploy", FAILED);
+            bench.toggle("deploy");
+        } else {
+            bench.toggle("deploy");
+            queue.finish("deploy", FAILED);
+        }
+        bench.passInSeconds(120);
+        runs.restart();
+        bench.passInSeconds(120);
+        assertThat(queue.running()).isEmpty();
+
+        bench.toggle("deploy");
+        bench.passInSeconds(2);
+
+        assertThat(bench.orders).singleElement().matches(order -> order.key().attempt() == 2);
+    }
+
     @Test
     void p33ADeliveryThatTimedOutIsShownAndRunsOnceWhenItComesAgain() {
         queuedDelivery("'overlap':'queue','queue_timeout':'5s'");

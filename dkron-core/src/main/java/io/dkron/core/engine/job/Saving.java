@@ -256,7 +256,7 @@ public final class Saving {
 
     private void cancelWaiting(JobEntry entry, Instant now) {
         for (Execution execution : entry.unfinished()) {
-            if (execution.state() == ExecutionState.WAITING) {
+            if (execution.state() == ExecutionState.WAITING && !execution.key().isDelivery()) {
                 writes.part(); // the next leader sees for itself that the job is disabled
                 drop(entry, execution, now);
             }

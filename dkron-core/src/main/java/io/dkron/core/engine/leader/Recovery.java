@@ -145,7 +145,8 @@ final class Recovery {
                 continue;
             }
             if (execution.state() == ExecutionState.WAITING
-                    && entry.definition().disabled()) {
+                    && entry.definition().disabled()
+                    && !execution.key().isDelivery()) {
                 saving.drop(entry, execution, now);
                 commits.endStep();
             } else if (execution.state() == ExecutionState.WAITING) {

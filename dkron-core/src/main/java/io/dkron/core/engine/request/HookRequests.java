@@ -18,6 +18,7 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.history.Change;
 import io.dkron.core.hook.HookDelivery;
@@ -101,7 +102,7 @@ public final class HookRequests implements RunListener {
             return delivery.with(HookDelivery.Result.INVALID, describe(params.problems()));
         }
         // The request's id comes again after 24 hours, when agents may still know the run's key.
-        String cause = "hook:" + Nanos.of(event.now()) + ":"
+        String cause = RunKey.DELIVERY + Nanos.of(event.now()) + ":"
                 + Digests.hex(event.request().id().getBytes(UTF_8), 8);
         PendingRun run = new PendingRun(
                 entry.name(),

@@ -130,7 +130,10 @@ final class DeferredStarter implements LeaderTask {
     /** @param since from when it has been waiting for its node to be there */
     private void tryStart(JobEntry entry, Execution waiting, Instant since, Instant now) {
         Optional<Member> node = placement.bound(entry.definition(), waiting.node());
-        if (node.isEmpty()) {
+        if (waiting.awaitsEnabling(entry.definition())) {
+            slots.dequeue(waiting); // or it would hold up other jobs' executions on its node
+            schedule(waiting, now.plus(POLL_INTERVAL), now);
+        } else if (node.isEmpty()) {
             slots.dequeue(waiting);
             withoutNode(entry, waiting, since, now);
         } else if (slots.isTurnOf(waiting, node.get(), entry.definition())) {

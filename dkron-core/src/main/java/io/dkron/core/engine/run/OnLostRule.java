@@ -24,12 +24,14 @@ public record OnLostRule(LeaderContext context) {
         return applies(entry, attempt) && entry.definition().lostAfter().isEmpty();
     }
 
-    /** Whether the job wants this attempt to run again if it is lost. Disabling a job only delays its tasks. */
+    /** Whether the job wants this attempt to run again if it is lost. Disabling a job only delays its tasks and deliveries. */
     public static boolean hasRepeatLeft(JobEntry entry, Execution attempt) {
         return entry.definition().get(JobFields.ON_LOST) == OnLost.RETRY
                 && attempt.repeats() < OnLost.MAX_REPEATS
                 && !attempt.cancelAsked()
-                && (attempt.runClass().retriesAsNewRun() || !entry.definition().disabledOrRetired());
+                && (attempt.runClass().retriesAsNewRun()
+                        || attempt.key().isDelivery()
+                        || !entry.definition().disabledOrRetired());
     }
 
     /**

@@ -77,7 +77,7 @@ public final class RetryHandler {
 
     private static boolean hasAttemptLeft(JobEntry entry, Execution execution) {
         return !execution.cancelAsked()
-                && !entry.definition().disabledOrRetired()
+                && (!entry.definition().disabledOrRetired() || execution.key().isDelivery())
                 && execution.attempt() - execution.repeats()
                         <= entry.definition().retry().retries();
     }
@@ -156,6 +156,7 @@ public final class RetryHandler {
         Instant due = now.plus(pause);
         String node = other.map(Member::name).orElseGet(() -> Placement.nodeOfRetry(entry, failed));
         boolean atOnce = pause.isZero()
+                && !failed.awaitsEnabling(entry.definition())
                 && placement
                         .bound(entry.definition(), node)
                         .filter(member -> slots.admits(member, entry.definition()))
