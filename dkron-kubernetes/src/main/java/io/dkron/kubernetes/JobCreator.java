@@ -40,7 +40,7 @@ final class JobCreator {
     }
 
     private static KubernetesConfig checked(RunOrder order, KubernetesPolicy policy) throws RunEndedException {
-        Validated<KubernetesConfig> parsed = KubernetesConfig.parse(order.config());
+        Validated<KubernetesConfig> parsed = KubernetesConfig.parse(order.config(), order.timeout());
         if (!parsed.problems().isEmpty()) {
             throw RunEndedException.notStarted(parsed.problems().stream()
                     .map(problem -> problem.field() + " " + problem.message())

@@ -88,7 +88,8 @@ final class KubernetesRun implements Run {
     private RunJob find(List<String> namespaces) throws RunEndedException, InterruptedException {
         String name =
                 KubernetesJobNames.of(context.order().job(), context.order().key());
-        Duration timeout = KubernetesConfig.parse(context.order().config())
+        Duration timeout = KubernetesConfig.parse(
+                        context.order().config(), context.order().timeout())
                 .match(KubernetesConfig::startTimeout, problems -> ContainerConfig.START_TIMEOUT);
         Backoff backoff = new Backoff();
         while (true) {

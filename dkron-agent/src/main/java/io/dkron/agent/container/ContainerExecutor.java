@@ -141,8 +141,8 @@ public final class ContainerExecutor implements Executor, AutoCloseable {
         }
 
         void supervise() {
-            Validated<ContainerConfig> config =
-                    ContainerConfig.parse(context.order().config());
+            Validated<ContainerConfig> config = ContainerConfig.parse(
+                    context.order().config(), context.order().timeout());
             try {
                 end(
                         config.problems().isEmpty()

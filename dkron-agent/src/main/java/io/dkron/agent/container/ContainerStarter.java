@@ -55,16 +55,21 @@ final class ContainerStarter {
         this.name = ContainerLabels.name(host.node(), context.order());
     }
 
-    /** Notes what keeps the container from starting, for the error at {@code start_timeout}. */
+    /** Notes what keeps the container from starting, for the error at a timeout. */
     void heldUpBy(String why) {
         obstacle = why;
     }
 
     void checkStartTimeout() throws RunFailure {
         if (timeLeft().isNegative()) {
-            throw RunFailure.notStarted("not started within " + GoDuration.format(config.startTimeout())
-                    + " (start_timeout)" + (obstacle.isEmpty() ? "" : ": " + obstacle));
+            throw RunFailure.notStarted(
+                    "not started within " + GoDuration.format(config.startTimeout()) + " (start_timeout)" + obstacle());
         }
+    }
+
+    /** What has kept the container from starting, as the end of an error; empty if nothing is known. */
+    String obstacle() {
+        return obstacle.isEmpty() ? "" : ": " + obstacle;
     }
 
     private Duration timeLeft() {

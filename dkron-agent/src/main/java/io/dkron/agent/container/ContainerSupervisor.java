@@ -149,8 +149,12 @@ final class ContainerSupervisor {
         if (stop.isEmpty()) {
             starter.checkStartTimeout();
         }
-        return stop.map(why -> result(
-                ContainerOutcome.stopped(why, context.order().timeout(), OptionalInt.empty()), Optional.empty()));
+        return stop.map(why -> {
+            ContainerOutcome stopped =
+                    ContainerOutcome.stopped(why, context.order().timeout(), OptionalInt.empty());
+            String obstacle = why == StopReason.TIMEOUT ? starter.obstacle() : "";
+            return result(new ContainerOutcome(stopped.error() + obstacle, stopped.termination()), Optional.empty());
+        });
     }
 
     /** Waits for an engine that restarts, but not for one that was never there. */

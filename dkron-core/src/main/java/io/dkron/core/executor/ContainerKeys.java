@@ -39,7 +39,7 @@ public final class ContainerKeys {
                         "Name of a secret that holds user:password for the image's registry."),
                 key(
                         "start_timeout",
-                        "How long pulling and starting may take, and the engine may be away; 5m by default."));
+                        "How long pulling and starting may take, and the engine may be away. Empty: 5m more than the job's timeout."));
     }
 
     /** The keys of {@code kubernetes}, in the order in which to display them. */
@@ -63,7 +63,7 @@ public final class ContainerKeys {
                 shared("cpus"),
                 key(
                         "start_timeout",
-                        "How long scheduling, pulling and starting may take, and the API may be away; 5m by default."));
+                        "How long scheduling, pulling and starting may take, and the API may be away. Empty: 5m more than the job's timeout."));
     }
 
     private static ConfigKey shared(String name) {

@@ -4,6 +4,7 @@ import io.dkron.core.problem.Validated;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -39,6 +40,7 @@ public record ContainerConfig(
         Duration startTimeout) {
     public static final String EXECUTOR = "docker";
     public static final String REGISTRY_SECRET = "registry_secret";
+    /** The default {@code start_timeout} of a job without a timeout. */
     public static final Duration START_TIMEOUT = Duration.ofMinutes(5);
     /** All keys of {@code executor_config}. */
     public static final Set<String> KEYS = Set.of(
@@ -98,7 +100,12 @@ public record ContainerConfig(
 
     /** Reads {@code executor_config}. The fields of problems are its keys. */
     public static Validated<ContainerConfig> parse(Map<String, String> config) {
-        return new ContainerConfigReader(config).read();
+        return parse(config, Optional.empty());
+    }
+
+    /** @param jobTimeout the job's own {@code timeout}, which the default {@code start_timeout} must not cut */
+    public static Validated<ContainerConfig> parse(Map<String, String> config, Optional<Duration> jobTimeout) {
+        return new ContainerConfigReader(config, jobTimeout).read();
     }
 
     @Override

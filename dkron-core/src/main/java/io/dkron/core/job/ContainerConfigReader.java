@@ -33,10 +33,12 @@ final class ContainerConfigReader {
             Pattern.compile(",(?!(?:r[ow]|[zZ])\\s*(?:,|$))|(?<!:r[ow]|:[zZ]),");
 
     private final Map<String, String> config;
+    private final Optional<Duration> jobTimeout;
     private final Problems problems = new Problems();
 
-    ContainerConfigReader(Map<String, String> config) {
+    ContainerConfigReader(Map<String, String> config, Optional<Duration> jobTimeout) {
         this.config = config;
+        this.jobTimeout = jobTimeout;
     }
 
     Validated<ContainerConfig> read() {
@@ -188,7 +190,8 @@ final class ContainerConfigReader {
 
     private Duration startTimeout() {
         if (text("start_timeout").isEmpty()) {
-            return ContainerConfig.START_TIMEOUT;
+            Duration afterJobTimeout = ContainerConfig.START_TIMEOUT.plus(jobTimeout.orElse(Duration.ZERO));
+            return afterJobTimeout.compareTo(GoDuration.MAX) < 0 ? afterJobTimeout : GoDuration.MAX;
         }
         Optional<Duration> timeout = GoDuration.parse(text("start_timeout"))
                 .filter(time -> time.toSeconds() >= 1 && time.compareTo(Duration.ofDays(1)) <= 0);

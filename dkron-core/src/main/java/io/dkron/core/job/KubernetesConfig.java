@@ -5,6 +5,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -54,6 +55,11 @@ public record KubernetesConfig(
 
     /** Reads {@code executor_config}. The fields of problems are its keys. */
     public static Validated<KubernetesConfig> parse(Map<String, String> config) {
+        return parse(config, Optional.empty());
+    }
+
+    /** @param jobTimeout the job's own {@code timeout}, which the default {@code start_timeout} must not cut */
+    public static Validated<KubernetesConfig> parse(Map<String, String> config, Optional<Duration> jobTimeout) {
         Map<String, String> converted = new TreeMap<>(config); // users of Kubernetes write 512Mi and 500m
         converted.computeIfPresent("mem_limit", (key, size) -> size.strip().replaceFirst("(?<=\\d[KMGT])i$", "B"));
         converted.computeIfPresent(
@@ -63,7 +69,7 @@ public record KubernetesConfig(
                                 .movePointLeft(3)
                                 .toPlainString()
                         : cpus);
-        return new ContainerConfigReader(converted).readForKubernetes();
+        return new ContainerConfigReader(converted, jobTimeout).readForKubernetes();
     }
 
     @Override

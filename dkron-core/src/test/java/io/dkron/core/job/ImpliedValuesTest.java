@@ -7,6 +7,8 @@ import io.dkron.core.json.Profile;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** No default cuts a value that the job states. */
@@ -33,6 +35,41 @@ class ImpliedValuesTest {
         assertThat(parse("'retry_backoff':3").retry().delay()).isEqualTo("1s");
         assertThat(parse("'retry_backoff':3,'retry_max_delay':'60s'").retry().longestDelay())
                 .contains(Duration.ofMinutes(1));
+    }
+
+    private static JobDefinition patch(String stored, String fields) {
+        byte[] patch = ("{" + fields + "}").replace('\'', '"').getBytes(UTF_8);
+        return JobJson.merge(new Job(parse(stored), JobState.created("", Instant.EPOCH)), patch, READING)
+                .definition();
+    }
+
+    @Test
+    void aPatchImpliesTheSameValuesAsASave() {
+        assertThat(patch("'retry_delay':'30s'", "'retry_backoff':3"))
+                .isEqualTo(parse("'retry_delay':'30s','retry_backoff':3"));
+        assertThat(patch("'misfire':'all','overlap':'queue'", "'misfire_limit':500"))
+                .isEqualTo(parse("'misfire':'all','overlap':'queue','misfire_limit':500"));
+    }
+
+    @Test
+    void aPatchKeepsAMaximumThatItHasNoReasonToLift() {
+        assertThat(List.of(
+                        patch("'retry_delay':'30s'", "'retries':5"),
+                        patch("'retry_max_delay':'1m'", "'retry_backoff':3"),
+                        patch("'retry_backoff':3,'retry_max_delay':'60s'", "'retry_backoff':4")))
+                .allSatisfy(job -> assertThat(job.retry().longestDelay()).contains(Duration.ofMinutes(1)));
+    }
+
+    @Test
+    void aContainerMayWaitForItsStartAsLongAsItsJobsTimeout() {
+        Optional<Duration> hour = Optional.of(Duration.ofHours(1));
+        Map<String, String> image = Map.of("image", "alpine");
+        assertThat(ContainerConfig.parse(image, hour).orThrow().startTimeout()).hasMinutes(65);
+        assertThat(KubernetesConfig.parse(image, hour).orThrow().startTimeout()).hasMinutes(65);
+        assertThat(KubernetesConfig.parse(Map.of("image", "alpine", "start_timeout", "2m"), hour)
+                        .orThrow()
+                        .startTimeout())
+                .hasMinutes(2);
     }
 
     @Test
