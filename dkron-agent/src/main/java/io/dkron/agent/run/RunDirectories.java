@@ -22,9 +22,19 @@ final class RunDirectories {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
                 if (!stay.contains(file.getFileName().toString())) {
-                    deleteIfExists(file);
+                    deleteEntry(file);
                 }
             }
+        }
+    }
+
+    /** A job can create folders beside its result file. Links are deleted, not followed. */
+    private static void deleteEntry(Path path) throws IOException {
+        try {
+            deleteIfExists(path);
+        } catch (DirectoryNotEmptyException e) {
+            deleteAllBut(path, Set.of());
+            deleteIfExists(path);
         }
     }
 
@@ -36,7 +46,7 @@ final class RunDirectories {
     }
 
     /**
-     * Deletes a run's directory, which holds files only. If that fails, it is logged, and the directory stays. Whoever
+     * Deletes a run's directory. If that fails, it is logged, and the directory stays. Whoever
      * cuts the output at this moment may write a file once more: that one is deleted too.
      */
     static void delete(Path directory) {

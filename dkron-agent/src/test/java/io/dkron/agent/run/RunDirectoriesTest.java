@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,18 @@ class RunDirectoriesTest {
 
     @TempDir
     Path base;
+
+    @Test
+    void aJobsFoldersGoButNotWhatItsLinksPointTo() throws IOException {
+        Path kept = Files.createFile(Files.createDirectory(base.resolve("data")).resolve("kept"));
+        Path folder = Files.createDirectories(base.resolve("1/a/b"));
+        Files.createSymbolicLink(folder.resolve("link"), kept.getParent());
+
+        RunDirectories.delete(base.resolve("1"));
+
+        assertThat(base.resolve("1")).doesNotExist();
+        assertThat(kept).exists();
+    }
 
     @RepeatedTest(50)
     @DisplayName("a run's directory goes, also while its output is being cut and the mark of that written")

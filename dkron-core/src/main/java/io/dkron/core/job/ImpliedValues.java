@@ -1,7 +1,5 @@
 package io.dkron.core.job;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /** Replaces the default of a field where it would cut a value that the job states in another field. Pure. */
@@ -29,19 +27,5 @@ final class ImpliedValues {
             result.set(JobFields.QUEUE_LIMIT, lateRuns);
         }
         return result.build();
-    }
-
-    /**
-     * The stored job's JSON without a default that {@link #apply} would take for a statement. A job that already has a factor keeps its
-     * maximum, because it was either stated or saved by an earlier release.
-     */
-    static Map<String, Object> beforePatch(JobDefinition stored, Map<String, Object> json, Map<String, Object> patch) {
-        Map<String, Object> result = new LinkedHashMap<>(json);
-        if (patch.containsKey(JobFields.RETRY_BACKOFF.jsonName())
-                && !stored.isSet(JobFields.RETRY_BACKOFF)
-                && !stored.isSet(JobFields.RETRY_MAX_DELAY)) {
-            result.remove(JobFields.RETRY_MAX_DELAY.jsonName());
-        }
-        return result;
     }
 }

@@ -114,9 +114,8 @@ public final class JobJson {
      * @throws InvalidInputException as {@link #parse}
      */
     public static Parsed merge(Job current, byte[] patch, Reading reading) {
-        Map<String, Object> changes = withExactNames(Json.object(Json.readSent(patch)));
-        Map<String, Object> before = Json.readObject(write(current, List.of(), Profile.V4));
-        Map<String, Object> merged = merged(ImpliedValues.beforePatch(current.definition(), before, changes), changes);
+        byte[] before = write(current, List.of(), Profile.V4);
+        Map<String, Object> merged = merged(Json.readObject(before), withExactNames(Json.object(Json.readSent(patch))));
         return new JobReader(merged, "", reading.named(current.name().value()))
                 .read(JobRules.unclear(current.definition()));
     }
