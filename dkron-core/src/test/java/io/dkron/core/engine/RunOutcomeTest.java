@@ -297,6 +297,21 @@ class RunOutcomeTest {
     }
 
     @Test
+    void anEphemeralJobStaysForTheRetryOfADelivery() {
+        runs.save("a", HOOK, "'ephemeral':true,'retries':1,'retry_delay':'5s'");
+        runs.deliver("a", "1");
+        runs.deliver("a", "2");
+        queue.finish("a", FAILED);
+        queue.finish("a");
+
+        bench.passInSeconds(10);
+
+        assertThat(queue.running()).containsExactly("a");
+        queue.finish("a");
+        assertThat(runs.cancel("a", false, false)).isInstanceOf(Outcome.JobNotFound.class);
+    }
+
+    @Test
     void cancellingTheQueuedRunsOfAJobStopsItsBackfill() {
         runs.save("a", RunBench.DAILY, RunBench.FAR);
         String backfill = runs.backfill("a", 3, false);

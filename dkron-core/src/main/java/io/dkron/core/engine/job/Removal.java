@@ -91,7 +91,7 @@ public final class Removal implements RunListener {
         return Math.max(purges.getOrDefault(job, 0L), outbox.lastNumber(job));
     }
 
-    /** Removes an ephemeral job after its success, unless other jobs follow it, or a sender was told that a run is queued. */
+    /** Removes an ephemeral job after its success, unless other jobs follow it, or it has accepted work that is not done. */
     @Override
     public void ended(RunOutcome outcome, Instant now) {
         if (outcome instanceof RunOutcome.Succeeded run
@@ -99,10 +99,18 @@ public final class Removal implements RunListener {
                 && run.group().runClass().advancesJob()
                 && !new SuspensionGuard(jobs).keepsEphemeral(run.entry())
                 && jobs.childrenOf(run.entry().name()).isEmpty()
-                && admission.queued(run.entry().name()).stream()
-                        .noneMatch(queued -> queued.isRequested() || queued.trigger() == Trigger.HOOK)) {
+                && !hasAcceptedWork(run.entry())) {
             removeAll(List.of(run.entry()), Optional.empty(), now, () -> {});
         }
+    }
+
+    /** A caller or a sender was told that these runs are queued or have started, and they may still need an attempt. */
+    private boolean hasAcceptedWork(JobEntry entry) {
+        return admission.queued(entry.name()).stream()
+                        .anyMatch(queued -> queued.isRequested() || queued.trigger() == Trigger.HOOK)
+                || entry.unsettled().stream()
+                        .map(run -> run.key().original())
+                        .anyMatch(key -> key.isRequested() || key.isDelivery());
     }
 
     /** Goes on with the purges that an earlier leader began. */
