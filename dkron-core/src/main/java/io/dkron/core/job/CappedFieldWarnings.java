@@ -27,13 +27,12 @@ final class CappedFieldWarnings {
         boolean setsBackoff = policy.backoff() > 1 && job.isSet(JobFields.RETRY_BACKOFF);
         double first = GoDuration.parse(policy.delay()).orElse(Duration.ZERO).toNanos();
         double max = policy.longestDelay().orElse(GoDuration.MAX).toNanos();
-        double last = first * Math.pow(policy.backoff(), policy.retries() - 1.0);
         // A maximum that the job sets above the first delay is meant to end the growth.
         boolean meant = policy.maxDelay().isEmpty() || job.isSet(JobFields.RETRY_MAX_DELAY) && max > first;
         String cuts = "retry_max_delay (" + policy.maxDelay() + ") cuts ";
         if (first > max) {
             warnings.add("retry_max_delay", cuts + "retry_delay (" + policy.delay() + "): raise retry_max_delay");
-        } else if (last > max && setsBackoff && !meant) {
+        } else if (policy.reachesMaximum() && setsBackoff && !meant) {
             warnings.add("retry_max_delay", cuts + "the delays that retry_backoff gives: raise retry_max_delay");
         }
     }

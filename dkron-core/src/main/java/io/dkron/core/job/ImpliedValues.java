@@ -1,5 +1,7 @@
 package io.dkron.core.job;
 
+import io.dkron.core.problem.Problems;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Replaces the default of a field where it would cut a value that the job states in another field. Pure. */
@@ -27,5 +29,28 @@ final class ImpliedValues {
             result.set(JobFields.QUEUE_LIMIT, lateRuns);
         }
         return result.build();
+    }
+
+    /**
+     * Refuses a patch whose delays the stored maximum would begin to cut, if that is the default. A stored job does not show whether its
+     * author stated that value, so neither keeping nor lifting it is safe.
+     *
+     * @param patched the names of the fields in the patch
+     */
+    static void checkPatch(JobDefinition before, JobDefinition after, Set<String> patched) {
+        String max = JobFields.RETRY_MAX_DELAY.jsonName();
+        Problems problems = new Problems();
+        problems.unless(
+                patched.contains(max) || !isCutByDefault(after) || isCutByDefault(before),
+                max,
+                "is " + RetryPolicy.NONE.maxDelay()
+                        + ", which would cut the delays that retry_backoff gives; state it too, or \"\" for no limit");
+        problems.orThrow();
+    }
+
+    private static boolean isCutByDefault(JobDefinition job) {
+        return job.isSet(JobFields.RETRY_BACKOFF)
+                && !job.isSet(JobFields.RETRY_MAX_DELAY)
+                && job.retry().reachesMaximum();
     }
 }

@@ -115,9 +115,14 @@ public final class JobJson {
      */
     public static Parsed merge(Job current, byte[] patch, Reading reading) {
         byte[] before = write(current, List.of(), Profile.V4);
-        Map<String, Object> merged = merged(Json.readObject(before), withExactNames(Json.object(Json.readSent(patch))));
-        return new JobReader(merged, "", reading.named(current.name().value()))
+        Map<String, Object> changes = withExactNames(Json.object(Json.readSent(patch)));
+        Parsed parsed = new JobReader(
+                        merged(Json.readObject(before), changes),
+                        "",
+                        reading.named(current.name().value()))
                 .read(JobRules.unclear(current.definition()));
+        ImpliedValues.checkPatch(current.definition(), parsed.definition(), changes.keySet());
+        return parsed;
     }
 
     /**

@@ -35,6 +35,14 @@ public record RetryPolicy(int retries, String delay, String maxDelay, double bac
                 : max;
     }
 
+    /** Whether the maximum shortens the pause before the last retry. */
+    boolean reachesMaximum() {
+        double first = GoDuration.parse(delay).orElse(Duration.ZERO).toNanos();
+        return retries > 0
+                && first * Math.pow(backoff, retries - 1.0)
+                        > longestDelay().orElse(GoDuration.MAX).toNanos();
+    }
+
     /** The pauses of Dkron 4 would use up the retries of a short task within seconds. */
     public RetryPolicy forTasks() {
         return delay.isEmpty() ? new RetryPolicy(retries, FIRST_DELAY, maxDelay, backoff, jitter) : this;

@@ -2,6 +2,7 @@ package io.dkron.core.job;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dkron.core.json.Profile;
 import java.time.Duration;
@@ -44,9 +45,21 @@ class ImpliedValuesTest {
     }
 
     @Test
-    void aPatchImpliesTheSameValuesAsASave() {
-        assertThat(patch("'retry_delay':'30s'", "'retry_backoff':3"))
-                .isEqualTo(parse("'retry_delay':'30s','retry_backoff':3"));
+    void aPatchMustSayWhetherTheDefaultMaximumCutsItsDelays() {
+        String stored = "'retries':3,'retry_delay':'30s'";
+        assertThatThrownBy(() -> patch(stored, "'retry_backoff':3")).hasMessageContaining("retry_max_delay");
+        assertThat(patch(stored, "'retry_backoff':3,'retry_max_delay':''")
+                        .retry()
+                        .longestDelay())
+                .isEmpty();
+        assertThat(patch(stored, "'retry_backoff':3,'retry_max_delay':'60s'")
+                        .retry()
+                        .longestDelay())
+                .contains(Duration.ofMinutes(1));
+    }
+
+    @Test
+    void aPatchMakesRoomForItsLateRunsAsASaveDoes() {
         assertThat(patch("'misfire':'all','overlap':'queue'", "'misfire_limit':500"))
                 .isEqualTo(parse("'misfire':'all','overlap':'queue','misfire_limit':500"));
     }
@@ -56,7 +69,8 @@ class ImpliedValuesTest {
         assertThat(List.of(
                         patch("'retry_delay':'30s'", "'retries':5"),
                         patch("'retry_max_delay':'1m'", "'retry_backoff':3"),
-                        patch("'retry_backoff':3,'retry_max_delay':'60s'", "'retry_backoff':4")))
+                        patch("'retries':2,'retry_delay':'1s'", "'retry_backoff':3"),
+                        patch("'retries':9,'retry_backoff':3,'retry_max_delay':'60s'", "'retry_backoff':4")))
                 .allSatisfy(job -> assertThat(job.retry().longestDelay()).contains(Duration.ofMinutes(1)));
     }
 
