@@ -59,21 +59,28 @@ public final class ConfigFile implements SettingSource {
     /**
      * Reads a file.
      *
-     * @throws ConfigFileException when there is no such file, or it is malformed: with its line where that is known
+     * @throws ConfigFileException when there is no such file, or it is malformed: with its line where that is known. Also if
+     *     an unknown key is near the name of a setting, since ignoring that could leave a server open
      */
     public static ConfigFile read(Path path) throws ConfigFileException {
         Map<String, Object> flat = new LinkedHashMap<>();
         ConfigFormat format = ConfigFormat.of(path);
         flatten("", format.read(path), flat);
         Map<Setting, Given> values = new EnumMap<>(Setting.class);
-        List<String> warnings = new ArrayList<>();
+        List<String> unknown = new ArrayList<>();
         flat.forEach((key, value) -> Setting.named(key)
                 .filter(Setting::isFileKey)
                 .ifPresentOrElse(
                         setting -> given(format, path + ": " + key, setting, value)
                                 .ifPresent(given -> values.put(setting, given)),
-                        () -> warnings.add(unknown(path, key))));
-        return new ConfigFile(path, values, warnings);
+                        () -> unknown.add(key)));
+        refuseNearMisses(path, unknown);
+        return new ConfigFile(
+                path,
+                values,
+                unknown.stream()
+                        .map(key -> path + ": unknown key " + key + "; ignored")
+                        .toList());
     }
 
     public Path path() {
@@ -85,20 +92,25 @@ public final class ConfigFile implements SettingSource {
         return Optional.ofNullable(values.get(setting));
     }
 
-    /** Keys that no setting has, each with the nearest name. */
+    /** Keys that no setting has. */
     public List<String> warnings() {
         return warnings;
     }
 
-    private static String unknown(Path path, String key) {
+    private static void refuseNearMisses(Path path, List<String> unknown) throws ConfigFileException {
         List<String> known = Arrays.stream(Setting.values())
                 .filter(Setting::isFileKey)
                 .map(Setting::key)
                 .toList();
-        return path + ": unknown key " + key
-                + NearestName.of(key, known)
-                        .map(name -> "; did you mean " + name + "?")
-                        .orElse("; ignored");
+        List<String> misses = unknown.stream()
+                .flatMap(key ->
+                        NearestName.of(key, known)
+                                .map(name -> "unknown key " + key + "; did you mean " + name + "?")
+                                .stream())
+                .toList();
+        if (!misses.isEmpty()) {
+            throw new ConfigFileException(path + ": " + String.join(" And ", misses));
+        }
     }
 
     /** Nested maps become dotted keys, but for a map that is a setting's value. */

@@ -71,12 +71,19 @@ class ConfigFileTest {
     }
 
     @Test
-    void anUnknownKeyWarnsWithTheNearestName() throws Exception {
-        ConfigFile file = ConfigFile.read(file("dkron.yml", "http-adr: x\nacl:\n  enabled: true\nzzzzzzzzzz: 1\n"));
-        assertThat(file.warnings())
-                .containsExactly(
-                        folder.resolve("dkron.yml") + ": unknown key http-adr; did you mean http-addr?",
-                        folder.resolve("dkron.yml") + ": unknown key zzzzzzzzzz; ignored");
+    void aKeyNearTheNameOfASettingIsRefused() throws Exception {
+        Path file = file("dkron.yml", "require-logins: true\nhttp:\n  addr: x\nzzzzzzzzzz: 1\n");
+        assertThatThrownBy(() -> ConfigFile.read(file))
+                .isInstanceOf(ConfigFileException.class)
+                .hasMessageContainingAll(
+                        "unknown key require-logins; did you mean require-login?",
+                        "unknown key http.addr; did you mean http-addr?");
+    }
+
+    @Test
+    void anyOtherUnknownKeyWarns() throws Exception {
+        ConfigFile file = ConfigFile.read(file("dkron.yml", "acl:\n  enabled: true\nzzzzzzzzzz: 1\n"));
+        assertThat(file.warnings()).containsExactly(folder.resolve("dkron.yml") + ": unknown key zzzzzzzzzz; ignored");
         assertThat(Settings.from(List.of(file)).problems())
                 .singleElement()
                 .satisfies(problem -> assertThat(problem.message()).contains("refused"));

@@ -19,9 +19,7 @@ final class Typed {
         String plain = setting.type() == SettingType.STRING && setting != Setting.NODE_NAME
                 ? text.replaceFirst("[\r\n]+$", "") // spaces may belong to the value
                 : text.strip();
-        if (plain.isEmpty()
-                || setting.type() == SettingType.INT
-                        && SERVICE_LINK.matcher(plain).matches()) {
+        if (plain.isEmpty() || setting.type() == SettingType.INT && isServiceLink(plain)) {
             return Optional.empty();
         }
         return Optional.of(
@@ -30,6 +28,10 @@ final class Typed {
                     case TAGS -> tags(plain);
                     default -> List.of(unquoted(plain));
                 });
+    }
+
+    static boolean isServiceLink(String text) {
+        return SERVICE_LINK.matcher(text).matches();
     }
 
     /** Quotes around all tags are removed; those around a single tag protect the spaces in its value. */

@@ -16,6 +16,11 @@ public final class NearestName {
      * treats hyphens and underscores as equal.
      */
     public static Optional<String> of(String name, Collection<String> known) {
+        return within(MAX_LENGTH, name, known);
+    }
+
+    /** As {@link #of}, with no more than this number of edits. */
+    public static Optional<String> within(int maxEdits, String name, Collection<String> known) {
         if (name.length() > MAX_LENGTH) {
             return Optional.empty();
         }
@@ -23,7 +28,7 @@ public final class NearestName {
         return known.stream()
                 .min(Comparator.comparingInt((String each) -> distance(plain, plain(each)))
                         .thenComparing(each -> each))
-                .filter(each -> distance(plain, plain(each)) <= Math.max(1, each.length() / 3));
+                .filter(each -> distance(plain, plain(each)) <= Math.min(maxEdits, Math.max(1, each.length() / 3)));
     }
 
     private static String plain(String name) {
