@@ -28,6 +28,12 @@ public final class Channels {
     /** How long one attempt to deliver may take. */
     public static final Duration LIMIT = Duration.ofSeconds(10);
 
+    private static final String START_BODY = "{\"job\": {{json .JobName}}, \"node\": {{json .NodeName}}}";
+
+    /** Many chat services show the field {@code text}. */
+    private static final String END_BODY = "{\"job\": {{json .JobName}}, \"node\": {{json .NodeName}},"
+            + " \"success\": {{.Success}}, \"text\": {{json .Summary}}}";
+
     private Channels() {}
 
     /** The channels whose required settings are all given. */
@@ -36,11 +42,10 @@ public final class Channels {
         if (has(settings, Setting.MAIL_HOST) && settings.integer(Setting.MAIL_PORT) > 0) {
             on.add(Channel.MAIL);
         }
-        if (!settings.webhookEndpoint().isEmpty()
-                && (has(settings, Setting.WEBHOOK_PAYLOAD) || format(settings).isPresent())) {
+        if (!settings.webhookEndpoint().isEmpty()) {
             on.add(Channel.WEBHOOK);
         }
-        if (has(settings, Setting.PRE_WEBHOOK_ENDPOINT) && has(settings, Setting.PRE_WEBHOOK_PAYLOAD)) {
+        if (has(settings, Setting.PRE_WEBHOOK_ENDPOINT)) {
             on.add(Channel.PRE_WEBHOOK);
         }
         if (has(settings, Setting.CRONITOR_ENDPOINT)) {
@@ -76,6 +81,10 @@ public final class Channels {
         return ChatFormat.named(settings.string(Setting.WEBHOOK_FORMAT));
     }
 
+    private static String payload(Settings settings, Setting setting, String fallback) {
+        return has(settings, setting) ? settings.string(setting) : fallback;
+    }
+
     private static boolean has(Settings settings, Setting setting) {
         return !settings.string(setting).isEmpty();
     }
@@ -98,7 +107,7 @@ public final class Channels {
                         http,
                         URI.create(route.target()),
                         route.format().or(() -> format(settings)),
-                        settings.string(Setting.WEBHOOK_PAYLOAD),
+                        payload(settings, Setting.WEBHOOK_PAYLOAD, END_BODY),
                         List.of())));
         if (on.contains(Channel.WEBHOOK)) {
             hooks.put(
@@ -107,7 +116,7 @@ public final class Channels {
                             http,
                             URI.create(settings.webhookEndpoint()),
                             format(settings),
-                            settings.string(Setting.WEBHOOK_PAYLOAD),
+                            payload(settings, Setting.WEBHOOK_PAYLOAD, END_BODY),
                             headers(settings.webhookHeaders())));
         }
         if (!hooks.isEmpty()) {
@@ -125,7 +134,7 @@ public final class Channels {
                             http,
                             URI.create(settings.string(Setting.PRE_WEBHOOK_ENDPOINT)),
                             Optional.empty(),
-                            settings.string(Setting.PRE_WEBHOOK_PAYLOAD),
+                            payload(settings, Setting.PRE_WEBHOOK_PAYLOAD, START_BODY),
                             headers(settings.list(Setting.PRE_WEBHOOK_HEADERS))));
         }
         if (on.contains(Channel.CRONITOR)) {

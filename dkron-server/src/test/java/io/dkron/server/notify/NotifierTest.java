@@ -230,6 +230,21 @@ class NotifierTest {
     }
 
     @Test
+    void webhooksWithoutAPayloadGetADefaultBody() throws Exception {
+        String hook = "http://" + receiver.address();
+        Notifier notifier = notifier("webhook-endpoint", hook, "pre-webhook-endpoint", hook);
+
+        assertThat(tell(notifier, notice(Channel.PRE_WEBHOOK, Moment.START, "")))
+                .isEmpty();
+        assertThat(tell(notifier, notice(Channel.WEBHOOK, Moment.END, ""))).isEmpty();
+
+        assertThat(Json.read(receiver.got.get(0).body())).isEqualTo(Map.of("job", "nächtlich", "node", "a1"));
+        assertThat(Json.object(Json.read(receiver.got.get(1).body())))
+                .containsAllEntriesOf(Map.of("job", "nächtlich", "node", "a1", "success", false))
+                .hasEntrySatisfying("text", text -> assertThat(text).asString().contains("nächtlich"));
+    }
+
+    @Test
     void theEndpointAndEachRouteGetTheirReadyMadeFormat() throws Exception {
         String hook = "http://" + receiver.address();
         String own = "team=shop -> discord " + hook + "/own";
