@@ -6,6 +6,7 @@ import io.dkron.server.AfterStop;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.audit.LoginAudit;
 import io.dkron.server.backup.BackupService;
+import io.dkron.server.backup.BackupStatus;
 import io.dkron.server.backup.RestoreService;
 import io.dkron.server.backup.Restores;
 import io.dkron.server.hook.HookReceiver;
@@ -77,6 +78,11 @@ public class Producers {
     @Produces
     BackfillService backfills() {
         return node.server().backfills();
+    }
+
+    @Produces
+    BackupStatus.Source backupStatus() {
+        return node.server().backupStatus();
     }
 
     @Produces

@@ -25,6 +25,7 @@ import io.dkron.server.access.AccessService;
 import io.dkron.server.access.CatchUpGate;
 import io.dkron.server.audit.LoginAudit;
 import io.dkron.server.backup.BackupService;
+import io.dkron.server.backup.BackupStatus;
 import io.dkron.server.backup.RestoreService;
 import io.dkron.server.backup.Restores;
 import io.dkron.server.cluster.Clusters;
@@ -471,6 +472,10 @@ public final class Server {
 
     public BackupService backups() {
         return backups.backups();
+    }
+
+    public BackupStatus.Source backupStatus() {
+        return upkeep.backupStatus();
     }
 
     public WarningService warnings() {

@@ -14,6 +14,7 @@ import io.dkron.server.access.AccessService;
 import io.dkron.server.backup.BackupMonitor;
 import io.dkron.server.backup.BackupScheduler;
 import io.dkron.server.backup.BackupService;
+import io.dkron.server.backup.BackupStatus;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.notify.ServerAlerter;
 import io.dkron.server.service.model.CatalogJob;
@@ -62,6 +63,10 @@ final class UpkeepComponents {
 
     WarningService warnings() {
         return warnings;
+    }
+
+    BackupStatus.Source backupStatus() {
+        return () -> backups.map(BackupScheduler::status);
     }
 
     void register(ServerMetrics metrics) {

@@ -85,11 +85,26 @@ public final class StatusCommand extends ApiCommand {
             rows.add(row(
                     "Features", "none comes into first use; hold-features is set on " + String.join(", ", holding)));
         }
+        Map<String, Object> backups = Fields.object(overview, "backups");
+        if (!backups.isEmpty()) {
+            rows.add(row("Backups", backups(backups)));
+        }
         lines(Fields.object(overview, "warnings"), "items", StatusCommand::warning)
                 .forEach(line -> rows.add(row("Warning", line)));
         rows.add(row("As seen by", Fields.text(cluster, "node")));
         TextTable.print(rows, out());
         return leader.isEmpty() || !storeUp ? FAILED : OK;
+    }
+
+    private static String backups(Map<String, Object> backups) {
+        if (!Fields.flag(backups, "enabled")) {
+            return "off";
+        }
+        String newest = Fields.time(backups, "newest").map(at -> "newest " + at).orElse("none yet");
+        return newest + " in " + Fields.text(backups, "folder")
+                + (Fields.flag(backups, "on_data_disk")
+                        ? "; they would be lost with the data, so set backup-dir to another disk"
+                        : "");
     }
 
     /** The overview's count includes executions that wait, such as retries. */

@@ -26,6 +26,17 @@ class ClusterCommandsTest extends CommandTest {
     }
 
     @Test
+    void statusSaysThatBackupsShareTheDiskOfTheData() {
+        server.answerNext(200, JSON, """
+                        {"jobs":{"total":0},"running":0,"cluster":{"leader":"s1","store_status":"ok","spare_servers":0},
+                         "backups":{"enabled":true,"folder":"/d/backups","newest":"2027-03-01T00:00:00Z","on_data_disk":true}}
+                        """).answerNext(200, JSON, MEMBERS);
+
+        assertThat(dkron("status").ends(0).out())
+                .contains("newest 2027-03-01T00:00:00Z in /d/backups; they would be lost with the data");
+    }
+
+    @Test
     void statusSumsUpTheCluster() {
         cluster("s1", 0);
 

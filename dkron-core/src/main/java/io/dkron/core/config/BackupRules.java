@@ -13,9 +13,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Checks the settings of automatic backups. */
 public final class BackupRules {
@@ -24,6 +22,12 @@ public final class BackupRules {
     /** The schedule of checked settings. {@code @every} counts from the epoch, so a restart does not move it. */
     public static BoundSchedule schedule(Settings settings, ZoneId server) {
         return BoundSchedule.of(parse(settings).orThrow(), JobZone.SERVER, server, Instant.EPOCH);
+    }
+
+    /** Where a server writes its backups. */
+    public static Path folder(Settings settings) {
+        return settings.path(Setting.BACKUP_DIR)
+                .orElseGet(() -> settings.path(Setting.DATA_DIR).orElseThrow().resolve("backups"));
     }
 
     /** @param origin where a setting was written */
@@ -35,18 +39,8 @@ public final class BackupRules {
         if (schedule.problems().isEmpty()) {
             problems.unless(repeats(schedule.orThrow()), field, "must repeat, as @daily or \"0 30 2 * * *\" does");
         }
-        Optional<Path> folder = settings.path(Setting.BACKUP_DIR);
-        if (folder.isEmpty()) {
-            Stream.of(Setting.BACKUP_SCHEDULE, Setting.BACKUP_KEEP)
-                    .filter(settings::isGiven)
-                    .forEach(setting -> warnings.add(origin.apply(setting) + " has no effect without backup-dir"));
-        } else if (!settings.bool(Setting.SERVER)) {
+        if (settings.path(Setting.BACKUP_DIR).isPresent() && !settings.bool(Setting.SERVER)) {
             warnings.add(origin.apply(Setting.BACKUP_DIR) + " has no effect on an agent: set it on a server");
-        } else if (settings.path(Setting.DATA_DIR)
-                .filter(folder.get()::startsWith)
-                .isPresent()) {
-            warnings.add(origin.apply(Setting.BACKUP_DIR)
-                    + " is inside the data directory, and may be lost with it: choose another disk");
         }
     }
 

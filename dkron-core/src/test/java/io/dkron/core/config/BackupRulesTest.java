@@ -3,6 +3,7 @@ package io.dkron.core.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.problem.Validated;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -32,14 +33,14 @@ class BackupRulesTest {
     }
 
     @Test
-    void settingsThatProtectNothingGetAWarning() {
-        assertThat(read(Map.of("server", "true", "backup-keep", "3")).orThrow().warnings())
-                .anyMatch(text -> text.contains("no effect without backup-dir"));
+    void aFolderOnAnAgentGetsAWarning() {
         assertThat(read(Map.of("backup-dir", "/backups")).orThrow().warnings())
                 .anyMatch(text -> text.contains("no effect on an agent"));
-        assertThat(read(Map.of("server", "true", "data-dir", "/data", "backup-dir", "/data/backups"))
-                        .orThrow()
-                        .warnings())
-                .anyMatch(text -> text.contains("inside the data directory"));
+    }
+
+    @Test
+    void backupsAreInTheDataDirectoryByDefault() {
+        assertThat(BackupRules.folder(read(Map.of("data-dir", "/data")).orThrow()))
+                .isEqualTo(Path.of("/data/backups"));
     }
 }

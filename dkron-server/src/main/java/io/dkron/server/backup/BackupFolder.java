@@ -50,10 +50,12 @@ final class BackupFolder {
     }
 
     private final Path folder;
+    private final BackupDisk disk;
     private final String prefix;
 
-    BackupFolder(Path folder, String cluster, String node) {
+    BackupFolder(Path folder, BackupDisk disk, String cluster, String node) {
         this.folder = folder;
+        this.disk = disk;
         this.prefix = "dkron_" + encoded(cluster) + "_" + encoded(node) + "_";
     }
 
@@ -73,9 +75,16 @@ final class BackupFolder {
         }
     }
 
+    /** Creates the folder if it is missing. An existing one keeps its mode, since others may use it. */
+    void create() throws IOException {
+        if (!Files.isDirectory(folder)) {
+            Files.createDirectories(folder, Platform.files().privateDirectory());
+        }
+    }
+
     /**
      * Creates a missing folder, and checks that a folder that was used before is still on its disk. Without that check,
-     * backups would go to the disk below after an unmount. An existing folder keeps its mode, since others may use it.
+     * backups would go to the disk below after an unmount.
      *
      * @param lastUsed a file on another disk, in which the folder's path and mount point are remembered
      */
@@ -84,12 +93,10 @@ final class BackupFolder {
         String remembered =
                 Files.exists(lastUsed) ? new String(Files.readAllBytes(lastUsed), StandardCharsets.UTF_8) : "";
         boolean used = remembered.startsWith(heading);
-        if (!Files.isDirectory(folder)) {
-            if (used && Files.notExists(folder)) {
-                throw new IOException("the folder is gone; mount its disk, or create it again");
-            }
-            Files.createDirectories(folder, Platform.files().privateDirectory());
+        if (used && Files.notExists(folder)) {
+            throw new IOException("the folder is gone; mount its disk, or create it again");
         }
+        create();
         Path mountPoint = mountPoint();
         if (used && !mountPoint.startsWith(remembered.substring(heading.length()))) {
             throw new IOException("the folder is no longer on the disk at " + remembered.substring(heading.length())
@@ -103,8 +110,8 @@ final class BackupFolder {
     /** Identifies the disk by where it is mounted, since device names and numbers can change with a reboot. */
     private Path mountPoint() throws IOException {
         Path top = folder.toRealPath();
-        FileStore disk = Files.getFileStore(top);
-        while (top.getParent() != null && Files.getFileStore(top.getParent()).equals(disk)) {
+        FileStore store = Files.getFileStore(top);
+        while (top.getParent() != null && Files.getFileStore(top.getParent()).equals(store)) {
             top = top.getParent();
         }
         return top;
@@ -121,17 +128,27 @@ final class BackupFolder {
         PrivateFiles.create(partial);
         try {
             try (OutputStream out = Channels.newOutputStream(open(partial))) {
-                content.writeTo(out);
+                content.writeTo(
+                        disk.holdsData(folder) ? new SpaceLimitedStream(out, disk, folder, backups(time)) : out);
             }
             try (FileChannel written = open(partial)) { // the content closes its stream
                 written.force(true);
             }
             BackupReader.verify(Files.newInputStream(partial));
             Files.move(partial, complete);
-            Platform.files().forceDirectory(folder);
+            forceNames();
             return complete;
         } finally {
             Files.deleteIfExists(partial);
+        }
+    }
+
+    /** Some network mounts cannot do this. The backup is whole all the same, and without rotation the disk would fill up. */
+    private void forceNames() {
+        try {
+            disk.force(folder);
+        } catch (IOException e) {
+            LOG.log(Level.INFO, "backup folder not forced to disk folder={0} reason=\"{1}\"", folder, e.getMessage());
         }
     }
 
@@ -139,16 +156,19 @@ final class BackupFolder {
         return FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** Deletes the oldest backups beyond {@code keep}. Files from the future neither count nor are deleted. */
+    /** Deletes the oldest backups beyond {@code keep}. */
     void rotate(Instant now, int keep) throws IOException {
-        List<Path> old = times(COMPLETE).stream()
-                .filter(time -> !time.isAfter(now))
-                .skip(keep)
-                .map(time -> file(time, COMPLETE))
-                .toList();
-        for (Path file : old) {
+        for (Path file : backups(now).stream().skip(keep).toList()) {
             Files.deleteIfExists(file);
         }
+    }
+
+    /** Newest first. Files from the future neither count nor are deleted. */
+    private List<Path> backups(Instant now) throws IOException {
+        return times(COMPLETE).stream()
+                .filter(time -> !time.isAfter(now))
+                .map(time -> file(time, COMPLETE))
+                .toList();
     }
 
     private Path file(Instant time, String suffix) {

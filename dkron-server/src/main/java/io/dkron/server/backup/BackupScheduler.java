@@ -46,14 +46,16 @@ public final class BackupScheduler implements Runnable {
             Runnable requireReady,
             BackupFolder.Content content) {}
 
-    /** @param lastUsed see {@link BackupFolder#prepare} */
-    record Config(Path folder, Path lastUsed, String node, BoundSchedule schedule, int keep) {}
+    /** @param lastUsed see {@link BackupFolder#prepare}; empty for the default folder, which is part of the data directory */
+    record Config(
+            Path folder, Optional<Path> lastUsed, BackupDisk disk, String node, BoundSchedule schedule, int keep) {}
 
     private final Config config;
     private final Source source;
     private final InstantSource clock;
 
     private volatile Optional<Instant> newest = Optional.empty();
+    private volatile boolean onDataDisk;
     private volatile Instant due;
     private volatile Optional<String> failure = Optional.empty();
     private volatile String delay = WRITING;
@@ -66,27 +68,36 @@ public final class BackupScheduler implements Runnable {
         this.config = config;
         this.source = source;
         this.clock = clock;
+        onDataDisk = config.lastUsed().isEmpty();
         due = clock.instant();
         nextAttempt = due;
         lastRun = due;
     }
 
-    /** Empty without {@code backup-dir}. */
+    /** Empty if the settings keep no backups. */
     public static Optional<BackupScheduler> of(
             Settings settings,
             BackupService backups,
             Supplier<Optional<LeaderRecord>> leader,
             Supplier<Optional<Instant>> restored) {
-        return settings.path(Setting.BACKUP_DIR)
-                .map(folder -> new BackupScheduler(
-                        new Config(
-                                folder.toAbsolutePath(),
-                                settings.path(Setting.DATA_DIR).orElseThrow().resolve("backup-dir"),
-                                SelfMember.name(settings),
-                                BackupRules.schedule(settings, ZoneId.systemDefault()),
-                                settings.integer(Setting.BACKUP_KEEP)),
-                        new Source(leader, restored, backups::requireReady, backups::write),
-                        InstantSource.system()));
+        int keep = settings.integer(Setting.BACKUP_KEEP);
+        if (keep == 0) {
+            return Optional.empty();
+        }
+        Path data = settings.path(Setting.DATA_DIR).orElseThrow();
+        Config config = new Config(
+                BackupRules.folder(settings).toAbsolutePath(),
+                settings.path(Setting.BACKUP_DIR).map(chosen -> data.resolve("backup-dir")),
+                new BackupDisk.Local(data),
+                SelfMember.name(settings),
+                BackupRules.schedule(settings, ZoneId.systemDefault()),
+                keep);
+        return Optional.of(new BackupScheduler(
+                config, new Source(leader, restored, backups::requireReady, backups::write), InstantSource.system()));
+    }
+
+    public BackupStatus status() {
+        return new BackupStatus(config.folder(), newest, onDataDisk);
     }
 
     /** When the newest good backup began. */
@@ -123,10 +134,17 @@ public final class BackupScheduler implements Runnable {
             return;
         }
         try {
-            attempt(new BackupFolder(config.folder(), leader.get().clusterId(), config.node()), now);
+            attempt(
+                    new BackupFolder(
+                            config.folder(), config.disk(), leader.get().clusterId(), config.node()),
+                    now);
         } catch (IOException | RuntimeException e) { // whatever the cause, an operator has to learn of it
             LOG.log(Level.DEBUG, "automatic backup failed", e);
-            failure = Optional.of("the backup to " + config.folder() + " failed: " + reason(e));
+            if (e instanceof BackupException stopped && stopped.reason() != BackupException.Reason.INVALID_FILE) {
+                delay = e.getMessage(); // a restart or an election has interrupted it; reported once it is overdue
+            } else {
+                failure = Optional.of("the backup to " + config.folder() + " failed: " + reason(e));
+            }
             nextAttempt = Collections.min(List.of(next(now), clock.instant().plus(RETRY_PAUSE)));
         }
     }
@@ -163,7 +181,11 @@ public final class BackupScheduler implements Runnable {
             return;
         }
         delay = WRITING;
-        folder.prepare(config.lastUsed());
+        if (config.lastUsed().isPresent()) {
+            folder.prepare(config.lastUsed().get());
+        } else {
+            folder.create();
+        }
         Path file = folder.write(now, source.content());
         LOG.log(Level.INFO, "backup written file={0}", file);
         succeeded(now);
@@ -180,7 +202,8 @@ public final class BackupScheduler implements Runnable {
         }
     }
 
-    private void succeeded(Instant begun) {
+    private void succeeded(Instant begun) throws IOException {
+        onDataDisk = config.disk().holdsData(config.folder());
         newest = Optional.of(begun);
         delay = WRITING;
         // A backup that takes longer than the interval must not be overdue when it ends.

@@ -10,6 +10,7 @@ import io.dkron.core.config.Settings;
 import io.dkron.core.schedule.BoundSchedule;
 import io.dkron.core.time.ManualClock;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -40,16 +41,46 @@ class BackupSchedulerTest {
     private long term = 1;
     private Optional<Instant> restored = Optional.empty();
     private Path folder;
+    private Optional<Path> lastUsed;
+    private int keep = 2;
+    private final FakeDisk disk = new FakeDisk();
+
+    /** Only the files in the folder take up its space. */
+    private static final class FakeDisk implements BackupDisk {
+        boolean holdsData;
+        boolean canForce = true;
+        long size = Long.MAX_VALUE / 2;
+
+        @Override
+        public boolean holdsData(Path folder) {
+            return holdsData;
+        }
+
+        @Override
+        public long freeBytes(Path folder) throws IOException {
+            try (Stream<Path> files = Files.list(folder)) {
+                return size - files.mapToLong(file -> file.toFile().length()).sum();
+            }
+        }
+
+        @Override
+        public void force(Path folder) throws IOException {
+            if (!canForce) {
+                throw new IOException("Invalid argument");
+            }
+        }
+    }
 
     @BeforeEach
     void chooseFolder(@TempDir Path directory) {
         folder = directory.resolve("backups");
+        lastUsed = Optional.of(directory.resolve("last-used"));
     }
 
     private BackupScheduler started(String cluster, String node) {
         BoundSchedule daily = BackupRules.schedule(Settings.defaults(), ZoneOffset.UTC);
         BackupScheduler scheduler = new BackupScheduler(
-                new BackupScheduler.Config(folder, folder.resolveSibling("last-used"), node, daily, 2),
+                new BackupScheduler.Config(folder, lastUsed, disk, node, daily, keep),
                 new BackupScheduler.Source(
                         () -> Optional.of(new LeaderRecord(cluster, term, node, "nonce", 1, Instant.EPOCH)),
                         () -> restored,
@@ -180,6 +211,109 @@ class BackupSchedulerTest {
         runAfter(Duration.ofMinutes(1), scheduler);
         assertThat(scheduler.problem()).isEmpty();
         assertThat(files()).last().isEqualTo("dkron_c1_s1_20270304T120500Z.backup");
+    }
+
+    /** Sparse files, on the days before the start. */
+    private void oldBackups(int count, long size) throws IOException {
+        Files.createDirectories(folder);
+        for (int day = 1; day <= count; day++) {
+            try (RandomAccessFile file = new RandomAccessFile(
+                    folder.resolve("dkron_c1_s1_2027020" + day + "T000000Z.backup")
+                            .toFile(),
+                    "rw")) {
+                file.setLength(size);
+            }
+        }
+    }
+
+    @Test
+    void onTheDiskOfTheDataOldBackupsGoUntilAsMuchStaysFreeAsTheyTake() throws IOException {
+        keep = 7;
+        oldBackups(4, 100 << 20);
+        disk.holdsData = true;
+        disk.size = 500 << 20;
+
+        BackupScheduler scheduler = started("c1", "s1");
+
+        assertThat(scheduler.problem()).isEmpty();
+        assertThat(scheduler.status().onDataDisk()).isTrue();
+        assertThat(files())
+                .containsExactly(
+                        "dkron_c1_s1_20270203T000000Z.backup",
+                        "dkron_c1_s1_20270204T000000Z.backup",
+                        "dkron_c1_s1_20270301T120000Z.backup");
+    }
+
+    @Test
+    void aBackupThatCannotFitOnTheDiskOfTheDataFailsAndDeletesNothing() throws IOException {
+        keep = 7;
+        oldBackups(3, 1 << 20);
+        List<String> before = files();
+        disk.holdsData = true;
+        disk.size = SpaceLimitedStream.MIN_FREE;
+
+        assertThat(started("c1", "s1").problem().orElseThrow()).contains("too little space", "backup-dir");
+        assertThat(files()).isEqualTo(before);
+
+        disk.holdsData = false;
+        assertThat(started("c1", "s1").problem()).isEmpty();
+        assertThat(files()).hasSize(4);
+    }
+
+    @Test
+    void aBackupStopsWhileItGrowsBeyondItsRoom() throws IOException {
+        disk.holdsData = true;
+        disk.size = SpaceLimitedStream.MIN_FREE + (3 << 20);
+        long[] written = {0};
+        content = out -> {
+            for (; written[0] < 10 << 20; written[0] += 1 << 10) {
+                out.write(new byte[1 << 10]);
+            }
+        };
+
+        assertThat(started("c1", "s1").problem().orElseThrow()).contains("too little space");
+        assertThat(written[0]).isEqualTo(3 << 20);
+        assertThat(files()).isEmpty();
+    }
+
+    @Test
+    void aFolderThatCannotBeForcedToDiskIsStillRotated() throws IOException {
+        disk.canForce = false;
+        BackupScheduler scheduler = started("c1", "s1");
+        runAfter(DAY, scheduler);
+        runAfter(DAY, scheduler);
+
+        assertThat(files()).hasSize(2).last().isEqualTo("dkron_c1_s1_20270303T120000Z.backup");
+        assertThat(scheduler.problem()).isEmpty();
+    }
+
+    @Test
+    void theDefaultFolderIsCreatedAgain() throws IOException {
+        lastUsed = Optional.empty();
+        BackupScheduler scheduler = started("c1", "s1");
+        Files.delete(folder.resolve(files().get(0)));
+        Files.delete(folder);
+
+        runAfter(DAY, scheduler);
+
+        assertThat(files()).hasSize(1);
+    }
+
+    @Test
+    void aBackupThatAnElectionInterruptsIsRepeatedWithoutAnAlert() throws IOException {
+        content = out -> {
+            throw new BackupException(BackupException.Reason.UNAVAILABLE, "the leader has changed");
+        };
+        BackupScheduler scheduler = started("c1", "s1");
+        assertThat(scheduler.problem()).isEmpty();
+        runAfter(Duration.ofMinutes(15), scheduler);
+        assertThat(scheduler.problem().orElseThrow()).contains("overdue", "the leader has changed");
+
+        content = out -> out.write(BACKUP);
+        runAfter(Duration.ofMinutes(5), scheduler);
+
+        assertThat(files()).hasSize(1);
+        assertThat(scheduler.problem()).isEmpty();
     }
 
     @Test
