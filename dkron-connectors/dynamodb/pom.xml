@@ -47,6 +47,10 @@
             <artifactId>assertj-core</artifactId>
         </dependency>
         <dependency>
+            <groupId>org.awaitility</groupId>
+            <artifactId>awaitility</artifactId>
+        </dependency>
+        <dependency>
             <groupId>io.dkron</groupId>
             <artifactId>dkron-core</artifactId>
             <type>test-jar</type>

@@ -2,12 +2,11 @@ package io.dkron.agent.pem;
 
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
-import io.dkron.core.pem.PemParser;
+import io.dkron.core.pem.TlsManagers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -15,8 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
 
 /**
  * What a node trusts when it calls the operator's services: the JDK's authorities, and those of {@code outbound-ca-file}.
@@ -61,10 +58,9 @@ public final class OutboundTls {
             return JDK;
         }
         try {
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(PemParser.trustStore(withJdkAuthorities(certificates)));
+            TrustManager trust = TlsManagers.trust(withJdkAuthorities(certificates));
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
+            context.init(null, new TrustManager[] {trust}, null);
             return new OutboundTls(certificates, Optional.of(context));
         } catch (GeneralSecurityException e) {
             throw new IOException("TLS is not available: " + e.getMessage(), e);
@@ -74,13 +70,7 @@ public final class OutboundTls {
     static List<X509Certificate> withJdkAuthorities(List<X509Certificate> certificates)
             throws GeneralSecurityException {
         List<X509Certificate> all = new ArrayList<>(certificates);
-        TrustManagerFactory jdk = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        jdk.init((KeyStore) null);
-        for (TrustManager each : jdk.getTrustManagers()) {
-            if (each instanceof X509TrustManager manager) {
-                all.addAll(List.of(manager.getAcceptedIssuers()));
-            }
-        }
+        all.addAll(TlsManagers.jdkAuthorities());
         return all;
     }
 

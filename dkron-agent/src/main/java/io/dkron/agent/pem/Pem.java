@@ -1,26 +1,20 @@
 package io.dkron.agent.pem;
 
 import io.dkron.core.pem.PemParser;
+import io.dkron.core.pem.TlsManagers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.util.List;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Certificates and keys from PEM files, and the TLS managers that use them. {@link PemParser} knows the format. */
 public final class Pem {
-    private static final byte[] SAMPLE = {1, 2, 3};
-
     private Pem() {}
 
     /**
@@ -29,8 +23,18 @@ public final class Pem {
      * @throws IOException saying what is wrong with the file
      */
     public static List<X509Certificate> certificates(Path file) throws IOException {
+        return certificates(file, false);
+    }
+
+    /** Like {@link #certificates(Path)}, for the authorities of clients. */
+    public static List<X509Certificate> clientAuthorities(Path file) throws IOException {
+        return certificates(file, true);
+    }
+
+    private static List<X509Certificate> certificates(Path file, boolean ofClients) throws IOException {
         try {
-            List<X509Certificate> found = PemParser.certificates(Files.readAllBytes(file));
+            byte[] pem = Files.readAllBytes(file);
+            List<X509Certificate> found = ofClients ? PemParser.clientAuthorities(pem) : PemParser.certificates(pem);
             if (found.isEmpty()) {
                 throw new IOException(file + ": holds no certificate");
             }
@@ -55,22 +59,7 @@ public final class Pem {
 
     /** Whether this is the key of that certificate. @throws GeneralSecurityException when the JDK cannot use them */
     public static boolean belong(X509Certificate certificate, PrivateKey key) throws GeneralSecurityException {
-        String kind = certificate.getPublicKey().getAlgorithm();
-        if (!kind.equals(key.getAlgorithm())) {
-            return false;
-        }
-        Signature signature = Signature.getInstance(
-                switch (kind) {
-                    case "RSA" -> "SHA256withRSA";
-                    case "EC" -> "SHA256withECDSA";
-                    default -> kind;
-                });
-        signature.initSign(key);
-        signature.update(SAMPLE);
-        byte[] signed = signature.sign();
-        signature.initVerify(certificate.getPublicKey());
-        signature.update(SAMPLE);
-        return signature.verify(signed);
+        return TlsManagers.belong(certificate, key);
     }
 
     /** Presents these certificates, with their key. @throws IOException saying what is wrong with a file */
@@ -87,30 +76,15 @@ public final class Pem {
     /** Presents these certificates. @throws GeneralSecurityException when the JDK cannot use them with that key */
     public static X509ExtendedKeyManager identity(PrivateKey key, X509Certificate... chain)
             throws IOException, GeneralSecurityException {
-        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        factory.init(PemParser.keyStore(key, List.of(chain)), new char[0]);
-        for (KeyManager each : factory.getKeyManagers()) {
-            if (each instanceof X509ExtendedKeyManager found) {
-                return found;
-            }
-        }
-        throw new IOException("this JDK has no X.509 key manager");
+        return TlsManagers.identity(key, List.of(chain));
     }
 
     /** Trusts certificates that these authorities signed. @throws IOException saying what is wrong with the file */
     public static X509ExtendedTrustManager trust(Path authorities) throws IOException {
-        List<X509Certificate> certificates = certificates(authorities);
         try {
-            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(PemParser.trustStore(certificates));
-            for (TrustManager each : factory.getTrustManagers()) {
-                if (each instanceof X509ExtendedTrustManager found) {
-                    return found;
-                }
-            }
+            return TlsManagers.trust(certificates(authorities));
         } catch (GeneralSecurityException e) {
             throw new IOException(authorities + ": " + e.getMessage(), e);
         }
-        throw new IOException("this JDK has no X.509 trust manager");
     }
 }

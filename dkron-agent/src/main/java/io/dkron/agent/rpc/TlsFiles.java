@@ -1,39 +1,28 @@
 package io.dkron.agent.rpc;
 
 import io.dkron.agent.pem.Pem;
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.dkron.core.pem.ReloadingTls;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNames;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedKeyManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 
-/**
- * TLS with certificates and keys from files. Each handshake checks the files, once a second at most, and reads them
- * again when one has changed. If the new files cannot be used, that is logged, and the old ones stay in use. Existing
- * connections keep what they were made with. Safe for many threads.
- */
+/** TLS for gRPC with certificates and keys from files, which {@link ReloadingTls} follows. Safe for many threads. */
 public final class TlsFiles {
     private static final Logger LOG = System.getLogger(TlsFiles.class.getName());
-    private static final long LOOK_EACH = TimeUnit.SECONDS.toNanos(1);
 
     /**
      * The files.
@@ -53,18 +42,17 @@ public final class TlsFiles {
         }
     }
 
-    /** What the files held. */
-    private record Material(Optional<X509ExtendedKeyManager> identity, Optional<X509ExtendedTrustManager> trust) {}
-
     private final Paths paths;
-    private volatile Material material;
-    private List<FileTime> seen;
-    private long lookedAt = System.nanoTime();
+    private final ReloadingTls tls;
 
     private TlsFiles(Paths paths) throws IOException {
-        this.paths = Objects.requireNonNull(paths, "paths");
-        this.seen = times();
-        this.material = read();
+        this.paths = paths;
+        this.tls = new ReloadingTls(
+                text(paths.certificate()), text(paths.key()), text(paths.trusted()), Files::readAllBytes, LOG);
+    }
+
+    private static String text(Optional<Path> file) {
+        return file.map(Path::toString).orElse("");
     }
 
     /**
@@ -96,92 +84,34 @@ public final class TlsFiles {
     }
 
     /** Reads the files again. @return what is wrong with them, nothing is changed then; empty when they are in use */
-    public synchronized Optional<String> reload() {
-        try {
-            seen = times();
-            material = read();
-            LOG.log(
-                    Level.INFO,
-                    "TLS files read certificate={0}",
-                    paths.certificate().map(Path::toString).orElse("-"));
-            return Optional.empty();
-        } catch (IOException e) {
-            return Optional.of(e.getMessage());
-        }
+    public Optional<String> reload() {
+        return tls.reload();
     }
 
     /** For a server's socket. */
     SslContext server() {
-        return context(SslContextBuilder.forServer(
-                        new ReloadableKeyManager(() -> current().identity().orElseThrow()))
-                .clientAuth(paths.clientsToo() ? ClientAuth.REQUIRE : ClientAuth.NONE));
+        return context(false, paths.clientsToo() ? ClientAuth.REQUIRE : ClientAuth.NONE);
     }
 
     /** For connections to servers. */
     SslContext client() {
-        SslContextBuilder builder = SslContextBuilder.forClient();
-        if (paths.certificate().isPresent()) {
-            builder.keyManager(
-                    new ReloadableKeyManager(() -> current().identity().orElseThrow()));
-        }
-        return context(builder);
+        return context(true, ClientAuth.NONE);
     }
 
-    private SslContext context(SslContextBuilder builder) {
-        if (paths.trusted().isPresent()) {
-            builder.trustManager(
-                    new ReloadableTrustManager(() -> current().trust().orElseThrow()));
-        }
-        try {
-            // The JDK's own: Netty's native one costs memory and a file in the temporary directory.
-            return GrpcSslContexts.configure(builder, SslProvider.JDK).build();
-        } catch (SSLException e) {
-            throw new UncheckedIOException("TLS: " + e.getMessage(), e);
-        }
-    }
-
-    private Material current() {
-        lookAgain();
-        return material;
-    }
-
-    private synchronized void lookAgain() {
-        long now = System.nanoTime();
-        if (now - lookedAt < LOOK_EACH) {
-            return;
-        }
-        lookedAt = now;
-        List<FileTime> before = seen;
-        try {
-            if (!times().equals(before)) {
-                reload().ifPresent(why -> LOG.log(
-                        Level.WARNING, "TLS files changed and cannot be used, the old ones stay reason=\"{0}\"", why));
-            }
-        } catch (IOException e) { // a file that is just being replaced: the next handshake looks again
-            LOG.log(Level.DEBUG, "TLS files not checked", e);
-        }
-    }
-
-    private List<FileTime> times() throws IOException {
-        List<FileTime> times = new ArrayList<>();
-        for (Optional<Path> each : List.of(paths.certificate(), paths.key(), paths.trusted())) {
-            if (each.isPresent()) {
-                times.add(Files.getLastModifiedTime(each.get()));
-            }
-        }
-        return times;
-    }
-
-    private Material read() throws IOException {
-        Optional<X509ExtendedKeyManager> identity = Optional.empty();
-        if (paths.certificate().isPresent()) {
-            identity = Optional.of(
-                    Pem.identity(paths.certificate().get(), paths.key().orElseThrow()));
-        }
-        Optional<X509ExtendedTrustManager> trust = Optional.empty();
-        if (paths.trusted().isPresent()) {
-            trust = Optional.of(Pem.trust(paths.trusted().get()));
-        }
-        return new Material(identity, trust);
+    private SslContext context(boolean client, ClientAuth clientAuth) {
+        ApplicationProtocolConfig http2 = new ApplicationProtocolConfig(
+                ApplicationProtocolConfig.Protocol.ALPN,
+                ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                ApplicationProtocolNames.HTTP_2);
+        return new JdkSslContext(
+                tls.context(),
+                client,
+                Http2SecurityUtil.CIPHERS,
+                SupportedCipherSuiteFilter.INSTANCE,
+                http2,
+                clientAuth,
+                null,
+                false);
     }
 }

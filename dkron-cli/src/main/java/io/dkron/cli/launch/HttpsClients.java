@@ -91,7 +91,7 @@ final class HttpsClients {
     }
 
     private static List<X509Certificate> read(Path file) throws IOException {
-        return HttpsFiles.read(Setting.HTTP_CLIENT_CA_FILE, file, Pem::certificates);
+        return HttpsFiles.read(Setting.HTTP_CLIENT_CA_FILE, file, Pem::clientAuthorities);
     }
 
     private void write() throws IOException {

@@ -71,13 +71,14 @@ final class LegacyKeys {
         return out.toByteArray();
     }
 
-    private static int skip(byte[] der, int at, int tag) throws IOException {
+    /** Where the element at {@code at} ends. */
+    static int skip(byte[] der, int at, int tag) throws IOException {
         int content = enter(der, at, tag);
         return content + length(der, at);
     }
 
     /** Where the content of the element at {@code at} begins. */
-    private static int enter(byte[] der, int at, int tag) throws IOException {
+    static int enter(byte[] der, int at, int tag) throws IOException {
         if ((der[at] & 0xff) != tag) {
             throw new IOException("does not have the expected parts");
         }

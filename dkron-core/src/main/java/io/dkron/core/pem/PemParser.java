@@ -13,10 +13,12 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,31 +30,84 @@ import java.util.stream.Stream;
 public final class PemParser {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\\s]+)-----END \\1-----");
-    private static final Pattern KEY_BLOCK =
-            Pattern.compile("(?s)-----BEGIN ([A-Z ]*PRIVATE KEY|EC PARAMETERS)-----.*?-----END \\1-----");
-    private static final Pattern BLOCK_END = Pattern.compile("-----END [A-Z0-9 ]+-----");
+    private static final Pattern BEGIN = Pattern.compile("-----BEGIN (.+)-----");
+    private static final String TRUSTED = "TRUSTED CERTIFICATE";
+    private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE", TRUSTED, "PKCS7");
     private static final String PKCS8 = "PRIVATE KEY";
 
     private PemParser() {}
 
-    /** The certificates in their order; empty if there are none. */
+    /**
+     * The certificates in their order; empty if there are none. As in OpenSSL, other blocks and the text between blocks
+     * are skipped, and so is a certificate whose trust settings exclude TLS servers.
+     */
     public static List<X509Certificate> certificates(byte[] pem) throws CertificateException {
-        String text = text(pem);
-        // The JDK also reads DER, but fails at a key, and takes a text that begins with "0" for DER.
-        byte[] input = text.contains("-----BEGIN ") ? certificateBlocks(text) : pem;
-        return CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(input)).stream()
-                .map(X509Certificate.class::cast)
-                .toList();
+        return certificates(pem, TrustSettings.SERVER_AUTH);
     }
 
-    private static byte[] certificateBlocks(String text) throws CertificateException {
-        String blocks = KEY_BLOCK.matcher(text).replaceAll("");
-        int last = blocks.lastIndexOf("-----BEGIN ");
-        // Java 25 would leave that block out without an error.
-        if (last >= 0 && !BLOCK_END.matcher(blocks).find(last)) {
-            throw new CertificateException("the last block has no END line, so the file is incomplete");
+    /** Like {@link #certificates(byte[])}, but without those whose trust settings exclude TLS clients. */
+    public static List<X509Certificate> clientAuthorities(byte[] pem) throws CertificateException {
+        return certificates(pem, TrustSettings.CLIENT_AUTH);
+    }
+
+    private static List<X509Certificate> certificates(byte[] pem, String purpose) throws CertificateException {
+        String text = text(pem);
+        if (!text.contains("-----BEGIN ")) {
+            return fromDer(pem);
         }
-        return ("\n" + blocks).getBytes(StandardCharsets.ISO_8859_1);
+        List<X509Certificate> found = new ArrayList<>();
+        List<String> lines = text.lines().toList();
+        int at = 0;
+        while (at < lines.size()) {
+            Matcher begin = BEGIN.matcher(lines.get(at));
+            if (begin.matches()) {
+                int end = endOfBlock(lines, at, begin.group(1));
+                if (CERTIFICATES.contains(begin.group(1))) {
+                    String base64 = String.join("", lines.subList(at + 1, end));
+                    found.addAll(fromBlock(begin.group(1), base64, at + 1, purpose));
+                }
+                at = end;
+            } else if (at == lines.size() - 1 && lines.get(at).startsWith("-----B")) {
+                throw incomplete(at);
+            }
+            at++;
+        }
+        return List.copyOf(found);
+    }
+
+    private static int endOfBlock(List<String> lines, int begin, String label) throws CertificateException {
+        for (int at = begin + 1; at < lines.size() && !lines.get(at).contains("-----BEGIN "); at++) {
+            if (lines.get(at).equals("-----END " + label + "-----")) {
+                return at;
+            }
+        }
+        throw incomplete(begin);
+    }
+
+    private static CertificateException incomplete(int begin) {
+        return new CertificateException(
+                "the block in line " + (begin + 1) + " has no END line, so the file is incomplete");
+    }
+
+    private static List<X509Certificate> fromBlock(String label, String base64, int line, String purpose)
+            throws CertificateException {
+        try {
+            byte[] der = Base64.getMimeDecoder().decode(base64);
+            if (label.equals("PKCS7")) {
+                return fromDer(der);
+            }
+            X509Certificate certificate = (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+            return !label.equals(TRUSTED) || TrustSettings.allow(der, purpose) ? List.of(certificate) : List.of();
+        } catch (IllegalArgumentException | CertificateException e) {
+            throw new CertificateException("the certificate in line " + line + " is damaged: " + e.getMessage(), e);
+        }
+    }
+
+    private static List<X509Certificate> fromDer(byte[] der) throws CertificateException {
+        return CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(der)).stream()
+                .map(X509Certificate.class::cast)
+                .toList();
     }
 
     /** The first private key: PKCS #8, PKCS #1 or SEC 1, not encrypted. */
@@ -74,17 +129,6 @@ public final class PemParser {
         } catch (IOException e) {
             throw unusable(label, e.getMessage());
         }
-    }
-
-    /**
-     * The first unencrypted PKCS #8 key, the only form that the clients of all stores read; empty if there is none.
-     *
-     * @throws InvalidKeySpecException if it is damaged, or not an RSA, EC or EdDSA key
-     */
-    public static Optional<PrivateKey> pkcs8Key(byte[] pem) throws InvalidKeySpecException {
-        Optional<MatchResult> block =
-                blocks(pem).filter(each -> each.group(1).equals(PKCS8)).findFirst();
-        return block.isEmpty() ? Optional.empty() : Optional.of(decode(content(block.get())));
     }
 
     /** A key store in memory that trusts these certificates. */

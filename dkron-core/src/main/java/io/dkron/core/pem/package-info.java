@@ -1,5 +1,5 @@
 /**
- * The PEM format of certificates and keys. It is in the core because store connectors can load no other module. Callers
- * read the files and set up TLS.
+ * Certificates and keys in PEM format, and the TLS managers made of them. They are in the core because store connectors
+ * can load no other module. Callers supply the access to files, and open the connections.
  */
 package io.dkron.core.pem;

@@ -39,7 +39,8 @@ public record MachineAddress(String host, int port, boolean tls) {
     private static MachineAddress parse(String text, int defaultPort, StoreRequest request) {
         String scheme = text.contains("://") ? "" : request.tls().on() ? "https://" : "http://";
         try {
-            URI uri = new URI(scheme + text);
+            String url = scheme + text;
+            URI uri = new URI(url.replace('_', 'x')); // URI finds no host in a name with an underscore
             boolean tls = "https".equalsIgnoreCase(uri.getScheme());
             boolean plain = "http".equalsIgnoreCase(uri.getScheme());
             boolean bare = (uri.getRawPath().isEmpty() || uri.getRawPath().equals("/"))
@@ -51,7 +52,8 @@ public record MachineAddress(String host, int port, boolean tls) {
             if (plain && request.tls().on()) {
                 throw wrong(text, request, "begins with http://, but backend-tls is on; remove one of them");
             }
-            String host = uri.getHost().replaceAll("^\\[|]$", "");
+            int start = url.indexOf("://") + "://".length();
+            String host = url.substring(start, start + uri.getHost().length()).replaceAll("^\\[|]$", "");
             return new MachineAddress(host, uri.getPort() < 0 ? defaultPort : uri.getPort(), tls);
         } catch (URISyntaxException e) {
             throw wrong(text, request, "is not an address; write HOST:PORT, http://HOST:PORT or https://HOST:PORT");
@@ -60,6 +62,11 @@ public record MachineAddress(String host, int port, boolean tls) {
 
     private static StoreException wrong(String text, StoreRequest request, String why) {
         return new StoreException("backend-machine of " + request.backend() + ": \"" + text + "\" " + why);
+    }
+
+    /** Whether the name has an underscore, as Compose allows. Libraries that use {@link URI} refuse such a name. */
+    public boolean hasUnderscore() {
+        return host.contains("_");
     }
 
     /** {@code host:port}, with brackets around IPv6. */

@@ -15,6 +15,7 @@ import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PemParserTest {
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC", "EdDSA"})
-    void aKeyIsFoundBehindOtherBlocksAndNamesItsAlgorithm(String algorithm) throws Exception {
+    void aKeyIsFoundBehindOtherBlocks(String algorithm) throws Exception {
         PrivateKey key =
                 KeyPairGenerator.getInstance(algorithm).generateKeyPair().getPrivate();
         byte[] pem = (block("EC PARAMETERS", "AAAA")
@@ -37,13 +38,6 @@ class PemParserTest {
                 .getBytes(US_ASCII);
 
         assertThat(PemParser.privateKey(pem)).isEqualTo(key);
-        assertThat(PemParser.pkcs8Key(pem).map(PrivateKey::getAlgorithm)).hasValue(algorithm);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"RSA PRIVATE KEY", "EC PRIVATE KEY", "ENCRYPTED PRIVATE KEY"})
-    void otherFormsAreNoPkcs8Key(String label) throws Exception {
-        assertThat(PemParser.pkcs8Key(block(label, "AAAA").getBytes(US_ASCII))).isEmpty();
     }
 
     @Test
@@ -62,7 +56,6 @@ class PemParserTest {
         assertThatThrownBy(() -> PemParser.privateKey(pem))
                 .isInstanceOf(InvalidKeySpecException.class)
                 .hasMessageContaining("not valid base64");
-        assertThatThrownBy(() -> PemParser.pkcs8Key(pem)).isInstanceOf(InvalidKeySpecException.class);
     }
 
     @Test
@@ -89,13 +82,79 @@ class PemParserTest {
                     .isEqualTo(expected);
         }
         assertThat(PemParser.certificates(expected.get(0).getEncoded())).containsExactly(expected.get(0));
-        assertThat(PemParser.pkcs8Key(key.getBytes(UTF_16LE))).isPresent();
+        assertThat(PemParser.privateKey(key.getBytes(UTF_16LE))).isEqualTo(PemParser.privateKey(key.getBytes(UTF_8)));
         for (int length = "-----BEGIN C".length(); length < second.strip().length(); length++) {
             byte[] cut = (first + second.substring(0, length)).getBytes(UTF_8);
             assertThatThrownBy(() -> PemParser.certificates(cut))
                     .isInstanceOf(CertificateException.class)
                     .hasMessageContaining("incomplete");
         }
+    }
+
+    @Test
+    void aBundleTrustsWhatOpensslTrusts(@TempDir Path folder) throws Exception {
+        TestCa ca = new TestCa(folder, "ours");
+        Path leaf = ca.issue("leaf").certificate();
+        String ours = Files.readString(ca.certificate());
+        String other = Files.readString(new TestCa(folder, "other").certificate());
+        X509Certificate authority = PemParser.certificates(ours.getBytes(UTF_8)).get(0);
+        List<String> bundles = new ArrayList<>(List.of(
+                other + "# Büro\n-----\nsee -----BEGIN CERTIFICATE----- below\n" + ours + "-----\nthe end",
+                ("\uFEFF" + ours + other).replace("\n", "\r\n"),
+                other + block("DH PARAMETERS", "AAAA") + Files.readString(folder.resolve("leaf.csr")) + ours,
+                other + Files.readString(folder.resolve("leaf.key")) + ours,
+                other + ours.replace("CERTIFICATE", "X509 CERTIFICATE"),
+                other + ours.replaceAll("(?m)^", "# ")));
+        for (String options : List.of(
+                "-text",
+                "-trustout",
+                "-setalias ours",
+                "-addtrust serverAuth",
+                "-addtrust clientAuth",
+                "-addtrust emailProtection",
+                "-addtrust anyExtendedKeyUsage -addreject clientAuth",
+                "-addreject serverAuth",
+                "-addreject emailProtection",
+                "-addreject anyExtendedKeyUsage")) {
+            List<String> command =
+                    new ArrayList<>(List.of("x509", "-in", ca.certificate().toString()));
+            command.addAll(List.of(options.split(" ")));
+            bundles.add(other + TestCa.openssl(command) + other);
+        }
+
+        for (String bundle : bundles) {
+            Path file = Files.writeString(folder.resolve("bundle.pem"), bundle);
+            byte[] pem = Files.readAllBytes(file);
+            assertThat(PemParser.certificates(pem).contains(authority))
+                    .as("for servers: %s", bundle)
+                    .isEqualTo(opensslVerifies(file, "sslserver", leaf));
+            assertThat(PemParser.clientAuthorities(pem).contains(authority))
+                    .as("for clients: %s", bundle)
+                    .isEqualTo(opensslVerifies(file, "sslclient", leaf));
+        }
+    }
+
+    @Test
+    void aDamagedBlockIsRefusedWithItsLine(@TempDir Path folder) throws Exception {
+        String whole = Files.readString(new TestCa(folder, "ours").certificate());
+        String line = "line " + (whole.lines().count() + 1);
+
+        for (String damaged :
+                List.of(whole.substring(0, 100) + "\n", whole.substring(0, 100), block("CERTIFICATE", "AAAA"))) {
+            assertThatThrownBy(() -> PemParser.certificates((whole + damaged + whole).getBytes(UTF_8)))
+                    .isInstanceOf(CertificateException.class)
+                    .hasMessageContaining(line);
+        }
+    }
+
+    private static boolean opensslVerifies(Path bundle, String purpose, Path leaf) throws Exception {
+        return new ProcessBuilder(
+                                "openssl", "verify", "-CAfile", bundle.toString(), "-purpose", purpose, leaf.toString())
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start()
+                        .waitFor()
+                == 0;
     }
 
     private static String block(String label, String content) {

@@ -30,6 +30,9 @@ class MachineAddressTest {
                         new MachineAddress("c", 2379, true),
                         new MachineAddress("::1", 3, false),
                         new MachineAddress("10.0.0.1", 2379, false));
+        assertThat(parsed(ON, "my_etcd", "https://app_etcd_1.my_net:2/"))
+                .containsExactly(
+                        new MachineAddress("my_etcd", 2379, true), new MachineAddress("app_etcd_1.my_net", 2, true));
         assertThat(parsed(ON, "a:1", "https://b")).allMatch(MachineAddress::tls);
         assertThat(new MachineAddress("::1", 3, false)).hasToString("[::1]:3");
     }

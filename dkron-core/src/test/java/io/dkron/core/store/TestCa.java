@@ -109,7 +109,8 @@ public final class TestCa {
                 subject);
     }
 
-    private static void openssl(List<String> arguments) {
+    /** Runs openssl, which must succeed, and returns what it printed. */
+    public static String openssl(List<String> arguments) {
         List<String> command = new ArrayList<>(List.of("openssl"));
         command.addAll(arguments);
         try {
@@ -119,6 +120,7 @@ public final class TestCa {
             if (!process.waitFor(60, TimeUnit.SECONDS) || process.exitValue() != 0) {
                 throw new IllegalStateException(command + ": " + said);
             }
+            return said;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

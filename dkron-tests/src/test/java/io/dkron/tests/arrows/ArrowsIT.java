@@ -134,6 +134,7 @@ class ArrowsIT {
                         "io.dkron.core..",
                         "java..",
                         "javax.crypto..",
+                        "javax.net.ssl..",
                         "com.fasterxml.jackson.core..",
                         "com.google.re2j..")
                 .check(all);
@@ -161,6 +162,9 @@ class ArrowsIT {
                 .orShould()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.net.http..", "java.nio.channels..")
+                .orShould()
+                .callMethodWhere(DescribedPredicate.describe(
+                        "opens a socket", call -> call.getName().matches("create(Server)?Socket")))
                 .check(all);
     }
 

@@ -2,6 +2,7 @@ package io.dkron.connectors.consul;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
@@ -32,6 +33,7 @@ final class ConsulFailure extends Exception {
     /** For a call that ended with an exception. */
     static ConsulFailure of(String machine, Throwable cause) {
         boolean sent = !(cause instanceof ConnectException
+                || cause instanceof UnknownHostException
                 || cause instanceof HttpConnectTimeoutException
                 || cause instanceof SSLHandshakeException);
         String why = cause instanceof TimeoutException

@@ -1,5 +1,6 @@
 package io.dkron.connectors.consul;
 
+import io.dkron.core.pem.ReloadingTls;
 import io.dkron.core.store.MachineAddress;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.store.StoreRequest;
@@ -8,6 +9,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -58,7 +60,10 @@ final class ConsulMachines implements AutoCloseable {
         }
     }
 
+    private static final System.Logger LOG = System.getLogger(ConsulMachines.class.getName());
+
     private final List<MachineAddress> machines;
+    private final ResolvedNames names;
     private final String token;
     private final Duration timeout;
     private final AtomicReference<Optional<HttpClient>> client;
@@ -68,11 +73,13 @@ final class ConsulMachines implements AutoCloseable {
 
     private ConsulMachines(
             List<MachineAddress> machines,
+            ResolvedNames names,
             String token,
             Duration timeout,
             HttpClient client,
             ThreadPoolExecutor callbacks) {
         this.machines = List.copyOf(machines);
+        this.names = names;
         this.token = token;
         this.timeout = timeout;
         this.client = new AtomicReference<>(Optional.of(client));
@@ -106,10 +113,12 @@ final class ConsulMachines implements AutoCloseable {
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .connectTimeout(request.timeout().dividedBy(machines.size()))
                 .executor(callbacks);
+        ResolvedNames names = new ResolvedNames();
         if (machines.stream().anyMatch(MachineAddress::tls)) {
-            client.sslContext(ConsulTls.context(request.tls()));
+            client.sslContext(
+                    ReloadingTls.of(request.tls(), Files::readAllBytes, LOG).context(names::nameOf));
         }
-        return new ConsulMachines(machines, token, request.timeout(), client.build(), callbacks);
+        return new ConsulMachines(machines, names, token, request.timeout(), client.build(), callbacks);
     }
 
     /** The deadline of calls that begin now, as {@link System#nanoTime}. */
@@ -168,7 +177,8 @@ final class ConsulMachines implements AutoCloseable {
         String name = machine.toString();
         // The request's own timeout ends with the headers; the wait covers the body too.
         CompletableFuture<HttpResponse<byte[]>> sent = open.sendAsync(
-                call.request(machine, token, longest.plusSeconds(1)), HttpResponse.BodyHandlers.ofByteArray());
+                call.request(names.forUri(machine), token, longest.plusSeconds(1)),
+                HttpResponse.BodyHandlers.ofByteArray());
         running.add(sent);
         try {
             if (client.get().isEmpty()) {

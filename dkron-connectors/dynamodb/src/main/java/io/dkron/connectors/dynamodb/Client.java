@@ -15,11 +15,13 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClientBuilder;
+import software.amazon.awssdk.utils.AttributeMap;
 
 /**
  * Creates the SDK's client for a request. The client never repeats a call by itself; {@link Calls} and {@link Commits}
@@ -36,18 +38,32 @@ final class Client {
     /** @throws StoreException if the endpoint is not a URL, or no region is known */
     static DynamoDbClient of(StoreRequest request) {
         Optional<URI> endpoint = endpoint(request);
+        Optional<UnderscoreHost> underscored = endpoint.flatMap(UnderscoreHost::of);
+        DynamoDbClientBuilder builder = DynamoDbClient.builder()
+                .httpClientBuilder(defaults -> http(request, endpoint, defaults))
+                .region(region(request, endpoint.isPresent()))
+                .credentialsProvider(credentials(request))
+                .overrideConfiguration(config -> {
+                    config.retryStrategy(AwsRetryStrategy.doNotRetry());
+                    underscored.ifPresent(config::addExecutionInterceptor);
+                });
+        endpoint.map(UnderscoreHost::forSdk).ifPresent(builder::endpointOverride);
+        return builder.build();
+    }
+
+    private static SdkHttpClient http(StoreRequest request, Optional<URI> endpoint, AttributeMap defaults) {
         Duration timeout = request.timeout();
         UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
                 .connectionTimeout(timeout.compareTo(LONGEST_CONNECT) < 0 ? timeout : LONGEST_CONNECT)
                 .socketTimeout(timeout);
-        Tls.apply(request.tls(), http);
-        DynamoDbClientBuilder builder = DynamoDbClient.builder()
-                .httpClientBuilder(http)
-                .region(region(request, endpoint.isPresent()))
-                .credentialsProvider(credentials(request))
-                .overrideConfiguration(config -> config.retryStrategy(AwsRetryStrategy.doNotRetry()));
-        endpoint.ifPresent(builder::endpointOverride);
-        return builder.build();
+        if (endpoint.flatMap(UnderscoreHost::of).isPresent()) {
+            // The SDK fails when it compares such a host with those that need no proxy.
+            http.proxyConfiguration(
+                    proxy -> proxy.useSystemPropertyValues(false).useEnvironmentVariablesValues(false));
+        }
+        return endpoint.filter(uri -> uri.getScheme().equals("https")).isPresent()
+                ? new TlsHttpClient(request.tls(), http, defaults)
+                : http.buildWithDefaults(defaults);
     }
 
     /** Makes a call end by the deadline. */
@@ -65,7 +81,8 @@ final class Client {
         String url = given.contains("://") ? given : (request.tls().on() ? "https://" : "http://") + given;
         try {
             URI uri = new URI(url);
-            if (uri.getHost() == null || !uri.getScheme().matches("https?")) {
+            if (new URI(url.replace('_', 'x')).getHost() == null
+                    || !uri.getScheme().matches("https?")) {
                 throw new StoreException("backend-endpoint: \"" + given + "\" is not http:// or https:// and a host");
             }
             return Optional.of(uri);

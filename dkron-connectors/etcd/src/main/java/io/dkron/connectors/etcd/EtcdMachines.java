@@ -1,5 +1,6 @@
 package io.dkron.connectors.etcd;
 
+import io.dkron.core.pem.ReloadingTls;
 import io.dkron.core.store.MachineAddress;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.store.StoreRequest;
@@ -7,19 +8,21 @@ import io.grpc.CallCredentials;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNames;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
-import java.io.File;
-import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -30,6 +33,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 
 /**
  * The machines of one etcd cluster, tried in turn. A call goes to the machine that answered last. It goes on to the
@@ -42,6 +46,8 @@ final class EtcdMachines implements AutoCloseable {
     private static final Duration LONGEST_END = Duration.ofSeconds(2);
     /** The time between two keep-alive pings. etcd closes connections that send them more often. */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
+
+    private static final System.Logger LOG = System.getLogger(EtcdMachines.class.getName());
 
     private final List<EtcdMachine> machines;
     private final EtcdLogin login;
@@ -81,7 +87,7 @@ final class EtcdMachines implements AutoCloseable {
         callbacks.allowCoreThreadTimeOut(true);
         List<EtcdMachine> machines = new ArrayList<>();
         for (MachineAddress address : addresses) {
-            NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address.host(), address.port())
+            NettyChannelBuilder builder = UnderscoreResolver.channelTo(address)
                     .eventLoopGroup(events)
                     .channelType(NioSocketChannel.class)
                     .executor(callbacks)
@@ -100,31 +106,22 @@ final class EtcdMachines implements AutoCloseable {
         return new EtcdMachines(machines, login, request.timeout(), events, callbacks);
     }
 
-    private static SslContext tls(StoreRequest.Tls tls) {
-        try {
-            SslContextBuilder builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
-            if (!tls.caFile().isEmpty()) {
-                builder.trustManager(readable(tls.caFile()));
-            }
-            if (!tls.certFile().isEmpty()) {
-                builder.keyManager(readable(tls.certFile()), readable(tls.keyFile()));
-            }
-            return builder.build();
-        } catch (IOException | IllegalArgumentException e) {
-            throw new StoreException(
-                    "etcd: TLS cannot be set up with " + tls + ": " + e.getMessage()
-                            + "; certificates must be PEM files, and the key a PEM file in PKCS #8 without a password"
-                            + " (openssl pkcs8 -topk8 -nocrypt)",
-                    e);
-        }
-    }
-
-    private static File readable(String path) throws IOException {
-        File file = new File(path);
-        if (!file.canRead()) {
-            throw new IOException(path + " cannot be read");
-        }
-        return file;
+    private static SslContext tls(StoreRequest.Tls files) {
+        SSLContext context = ReloadingTls.of(files, Files::readAllBytes, LOG).context();
+        ApplicationProtocolConfig http2 = new ApplicationProtocolConfig(
+                ApplicationProtocolConfig.Protocol.ALPN,
+                ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                ApplicationProtocolNames.HTTP_2);
+        return new JdkSslContext(
+                context,
+                true,
+                Http2SecurityUtil.CIPHERS,
+                SupportedCipherSuiteFilter.INSTANCE,
+                http2,
+                ClientAuth.NONE,
+                null,
+                false);
     }
 
     /** The deadline of calls that begin now. */

@@ -5,8 +5,6 @@ import io.dkron.core.store.StoreException;
 import io.dkron.core.store.StoreRequest;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -108,26 +106,7 @@ final class Server {
             return;
         }
         PGProperty.SSL_MODE.set(p, "verify-full");
-        if (tls.caFile().isEmpty()) {
-            if (!tls.certFile().isEmpty()) {
-                throw new StoreException(
-                        "cert-file: needs trusted-ca-file too, with the certificates by which the database is trusted");
-            }
-            PGProperty.SSL_FACTORY.set(p, "org.postgresql.ssl.DefaultJavaSSLFactory"); // the platform's certificates
-            return;
-        }
-        PGProperty.SSL_ROOT_CERT.set(p, readable("trusted-ca-file", tls.caFile()));
-        if (!tls.certFile().isEmpty()) {
-            PGProperty.SSL_CERT.set(p, readable("cert-file", tls.certFile()));
-            PGProperty.SSL_KEY.set(p, readable("key-file", tls.keyFile()));
-            PGProperty.PEM_KEY_ALGORITHM.set(p, KeyFile.algorithm(Path.of(tls.keyFile())));
-        }
-    }
-
-    private static String readable(String setting, String file) {
-        if (file.isEmpty() || !Files.isReadable(Path.of(file))) {
-            throw new StoreException(setting + ": \"" + file + "\" cannot be read");
-        }
-        return file;
+        PGProperty.SSL_FACTORY.set(p, TlsSocketFactory.class.getName());
+        PGProperty.SSL_FACTORY_ARG.set(p, TlsSocketFactory.register(tls));
     }
 }

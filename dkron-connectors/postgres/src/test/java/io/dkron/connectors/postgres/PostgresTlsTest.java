@@ -120,7 +120,7 @@ class PostgresTlsTest {
         Path old = Files.writeString(folder.resolve("old.key"), "-----BEGIN RSA PRIVATE KEY-----");
         assertThatThrownBy(() -> open("certified", certified(old.toString())))
                 .isInstanceOf(StoreException.class)
-                .hasMessageContaining("PKCS #8");
+                .hasMessageContaining("key-file: " + old);
     }
 
     private static StoreClient open(String user, StoreRequest.Tls tls) {

@@ -1,5 +1,7 @@
 package io.dkron.connectors.redis;
 
+import io.dkron.core.pem.ReloadingTls;
+import io.dkron.core.pem.TlsMaterial;
 import io.dkron.core.store.CallFailedException;
 import io.dkron.core.store.Deadline;
 import io.dkron.core.store.StoreException;
@@ -15,7 +17,8 @@ import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.protocol.ProtocolVersion;
 import io.lettuce.core.resource.ClientResources;
-import java.io.File;
+import io.netty.resolver.DefaultAddressResolverGroup;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +45,8 @@ final class Dialer implements AutoCloseable {
 
     private static final int ATTEMPTS = 5;
 
+    private static final System.Logger LOG = System.getLogger(Dialer.class.getName());
+
     private final StoreRequest request;
     private final boolean tls;
     private final ClientResources resources;
@@ -52,12 +57,14 @@ final class Dialer implements AutoCloseable {
         CHATTER.stream().filter(logger -> logger.getLevel() == null).forEach(logger -> logger.setLevel(Level.SEVERE));
         this.request = request;
         this.tls = tls || request.tls().on();
+        ClientOptions options = options(); // may throw, so it comes before the threads
         this.resources = ClientResources.builder()
+                .addressResolverGroup(DefaultAddressResolverGroup.INSTANCE) // the JDK's, as for all other stores
                 .ioThreadPoolSize(THREADS)
                 .computationThreadPoolSize(THREADS)
                 .build();
         this.client = RedisClient.create(resources);
-        client.setOptions(options());
+        client.setOptions(options);
     }
 
     private ClientOptions options() {
@@ -77,24 +84,17 @@ final class Dialer implements AutoCloseable {
     }
 
     private SslOptions sslOptions() {
-        StoreRequest.Tls files = request.tls();
-        SslOptions.Builder ssl = SslOptions.builder().jdkSslProvider().handshakeTimeout(request.timeout());
-        if (!files.caFile().isEmpty()) {
-            ssl.trustManager(readable("CA certificates", files.caFile()));
-        }
-        if (!files.certFile().isEmpty()) {
-            ssl.keyManager(
-                    readable("certificate", files.certFile()), readable("private key", files.keyFile()), new char[0]);
-        }
-        return ssl.build();
-    }
-
-    private static File readable(String what, String path) {
-        File file = new File(path);
-        if (!file.canRead()) {
-            throw new StoreException("redis: the " + what + " file \"" + path + "\" cannot be read");
-        }
-        return file;
+        ReloadingTls files = ReloadingTls.of(request.tls(), Files::readAllBytes, LOG);
+        return SslOptions.builder()
+                .jdkSslProvider()
+                .handshakeTimeout(request.timeout())
+                .sslContext(
+                        builder -> { // Lettuce calls this for each connection
+                            TlsMaterial current = files.current();
+                            builder.trustManager(current.trustManager());
+                            List.of(current.keyManagers()).forEach(builder::keyManager);
+                        })
+                .build();
     }
 
     /**

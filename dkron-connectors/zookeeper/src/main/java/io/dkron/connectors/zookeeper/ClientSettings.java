@@ -1,13 +1,16 @@
 package io.dkron.connectors.zookeeper;
 
+import io.dkron.core.pem.ReloadingTls;
+import io.dkron.core.pem.TlsMaterial;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.store.StoreRequest;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
 import java.util.Optional;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ClientX509Util;
@@ -15,8 +18,8 @@ import org.apache.zookeeper.common.ZKConfig;
 
 /**
  * The settings of one client. None of them is a system property, which all clients of the process would share. The
- * library needs certificate and key in one file, so a temporary one is created, accessible only to its owner, and
- * deleted with the client.
+ * library takes certificates only from a file, which it reads for each connection. So the current ones are written to a
+ * temporary key store, which only its owner can read, and which is deleted with the client.
  */
 final class ClientSettings implements AutoCloseable {
     /** The largest answer, in bytes. A list of a node's children can be long; values are limited by the server. */
@@ -24,74 +27,64 @@ final class ClientSettings implements AutoCloseable {
 
     private static final Logger LOG = System.getLogger(ClientSettings.class.getName());
 
-    private final StoreRequest.Tls tls;
-    private final ZKClientConfig config = new ZKClientConfig();
-    private Optional<Path> identity = Optional.empty();
+    private record KeyStoreFile(Path path, TlsMaterial content) {}
 
-    /** @throws StoreException if a TLS file cannot be read */
-    ClientSettings(StoreRequest.Tls tls, boolean secure) {
-        this.tls = tls;
+    private final Optional<ReloadingTls> tls;
+    private final ZKClientConfig config = new ZKClientConfig();
+    private Optional<KeyStoreFile> written = Optional.empty();
+
+    /** @throws StoreException if a TLS file cannot be used */
+    ClientSettings(StoreRequest.Tls files, boolean secure) {
+        tls = secure ? Optional.of(ReloadingTls.of(files, Files::readAllBytes, LOG)) : Optional.empty();
         config.setProperty(ZKConfig.JUTE_MAXBUFFER, Integer.toString(LARGEST_ANSWER));
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
         if (secure) {
-            secure(tls);
+            config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
+            config.setProperty(
+                    ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
+            write(tls.orElseThrow().current());
         }
     }
 
-    private void secure(StoreRequest.Tls tls) {
-        config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
-        config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
+    /** Called before each connection. */
+    synchronized void prepareFor(String host) {
+        if (written.isEmpty()) {
+            return;
+        }
+        // In this mode the JDK checks the name, and refuses an underscore. Otherwise the library checks it.
         try (ClientX509Util names = new ClientX509Util()) {
-            if (!tls.caFile().isEmpty()) {
-                config.setProperty(
-                        names.getSslTruststoreLocationProperty(),
-                        readable(tls.caFile()).toString());
-                config.setProperty(names.getSslTruststoreTypeProperty(), "PEM");
-            }
-            if (!tls.certFile().isEmpty()) {
-                config.setProperty(
-                        names.getSslKeystoreLocationProperty(), identity(tls).toString());
-                config.setProperty(names.getSslKeystoreTypeProperty(), "PEM");
-            }
+            config.setProperty(names.getFipsModeProperty(), Boolean.toString(!host.contains("_")));
         }
-    }
-
-    private Path identity(StoreRequest.Tls tls) {
-        Path certificate = readable(tls.certFile());
-        Path key = readable(tls.keyFile());
-        try {
-            String pem = Files.readString(key) + "\n" + Files.readString(certificate);
-            Path folder = Path.of(System.getProperty("java.io.tmpdir"));
-            Path joined = Files.createTempFile(
-                    Files.isDirectory(folder) ? folder : Files.createDirectories(folder),
-                    "dkron-zookeeper-",
-                    ".pem",
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            joined.toFile().deleteOnExit();
-            identity = Optional.of(Files.writeString(joined, pem));
-            return joined;
-        } catch (IOException e) {
-            throw new StoreException(
-                    "zookeeper: " + certificate + " and " + key + " cannot be joined in the temporary directory", e);
-        }
-    }
-
-    private static Path readable(String file) {
-        Path path = Path.of(file);
-        if (!Files.isReadable(path)) {
-            throw new StoreException("zookeeper: the TLS file \"" + file + "\" cannot be read");
-        }
-        return path.toAbsolutePath();
-    }
-
-    /** The library reads the file for each connection, and the temporary folder may have been cleaned since. */
-    synchronized void restoreIdentity() {
-        if (identity.isPresent() && !Files.exists(identity.get())) {
+        TlsMaterial current = tls.orElseThrow().current();
+        // The temporary directory may have been cleaned.
+        if (!current.equals(written.get().content())
+                || !Files.exists(written.get().path())) {
             try {
-                secure(tls);
+                write(current);
             } catch (StoreException e) {
-                LOG.log(Level.WARNING, "client certificate not available", e);
+                LOG.log(Level.WARNING, "TLS files not passed to the ZooKeeper client", e);
             }
+        }
+    }
+
+    private void write(TlsMaterial material) {
+        Path folder = Path.of(System.getProperty("java.io.tmpdir"));
+        try (ClientX509Util names = new ClientX509Util()) {
+            Path file = Files.createTempFile(
+                    Files.isDirectory(folder) ? folder : Files.createDirectories(folder), "dkron-zookeeper-", ".p12");
+            file.toFile().deleteOnExit();
+            try (OutputStream out = Files.newOutputStream(file)) {
+                material.keyStore().store(out, new char[0]);
+            } catch (IOException e) {
+                Files.delete(file);
+                throw e;
+            }
+            config.setProperty(names.getSslKeystoreLocationProperty(), file.toString());
+            config.setProperty(names.getSslTruststoreLocationProperty(), file.toString());
+            close();
+            written = Optional.of(new KeyStoreFile(file, material));
+        } catch (IOException | GeneralSecurityException e) {
+            throw new StoreException("zookeeper: the certificates cannot be written to " + folder + ": " + e, e);
         }
     }
 
@@ -101,7 +94,7 @@ final class ClientSettings implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        identity.ifPresent(file -> file.toFile().delete());
-        identity = Optional.empty();
+        written.ifPresent(file -> file.path().toFile().delete());
+        written = Optional.empty();
     }
 }

@@ -59,8 +59,9 @@ final class Servers implements HostProvider {
 
     @Override
     public InetSocketAddress next(long restMillis) {
-        settings.restoreIdentity();
-        return all.next(Math.min(restMillis, LONGEST_REST_MILLIS));
+        InetSocketAddress server = all.next(Math.min(restMillis, LONGEST_REST_MILLIS));
+        settings.prepareFor(server.getHostString());
+        return server;
     }
 
     @Override

@@ -141,7 +141,7 @@ class ZooKeeperSecurityTest {
     private static List<Path> joined() throws Exception {
         long begun = ProcessHandle.current().info().startInstant().orElseThrow().toEpochMilli();
         try (Stream<Path> files = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
-            return files.filter(file -> file.getFileName().toString().matches("dkron-zookeeper-.*\\.pem"))
+            return files.filter(file -> file.getFileName().toString().matches("dkron-zookeeper-.*\\.p12"))
                     .filter(file -> file.toFile().lastModified() >= begun)
                     .toList();
         }

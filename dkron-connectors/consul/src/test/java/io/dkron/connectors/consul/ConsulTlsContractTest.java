@@ -1,0 +1,5 @@
+package io.dkron.connectors.consul;
+
+import io.dkron.core.store.StoreTlsContract;
+
+class ConsulTlsContractTest extends StoreTlsContract {}

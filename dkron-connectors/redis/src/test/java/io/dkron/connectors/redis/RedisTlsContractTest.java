@@ -1,0 +1,5 @@
+package io.dkron.connectors.redis;
+
+import io.dkron.core.store.StoreTlsContract;
+
+class RedisTlsContractTest extends StoreTlsContract {}

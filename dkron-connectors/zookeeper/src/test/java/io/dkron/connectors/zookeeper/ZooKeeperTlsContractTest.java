@@ -1,0 +1,5 @@
+package io.dkron.connectors.zookeeper;
+
+import io.dkron.core.store.StoreTlsContract;
+
+class ZooKeeperTlsContractTest extends StoreTlsContract {}
