@@ -253,6 +253,7 @@ spec:
               valueFrom: {secretKeyRef: {name: "dkron", key: encrypt}}
             - name: DKRON_PASSWORD
               valueFrom: {secretKeyRef: {name: "dkron", key: password}}
+            - {name: DKRON_ALLOW_PLAIN_HTTP, value: "true"} # not a flag, which an older image would refuse
           ports:
             - {name: http, containerPort: 8080}
           livenessProbe:

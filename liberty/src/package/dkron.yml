@@ -13,9 +13,13 @@ data-dir: /var/lib/dkron
 # retry-join: [dkron1.example.com, dkron2.example.com, dkron3.example.com]
 # bootstrap-expect: 3
 
-# Only this machine reaches the API until a login is required. This prints the first token:
+# Only this machine reaches the API until it has a login and HTTPS. This prints the first token:
 #     dkron access init --data-dir /var/lib/dkron
 # require-login: true
+# http-cert-file: /etc/dkron/api.pem
+# http-key-file: /etc/dkron/api.key
+# Or, behind a proxy that provides HTTPS:
+# allow-plain-http: true
 # http-hosts: [dkron.example.com]
 
 # log-format: json

@@ -212,6 +212,13 @@ spec:
           valueFrom: {secretKeyRef: {name: {{ quote $values.secret }}, key: encrypt}}
         - name: DKRON_PASSWORD
           valueFrom: {secretKeyRef: {name: {{ quote $values.secret }}, key: password}}
+        {{- if not (include "dkron.https" (first .)) }}
+        {{- $service := $values.service | default dict }}
+        {{- if and (has $service.type (list "NodePort" "LoadBalancer")) (not $service.allowPlainHttp) }}
+        {{- fail "Passwords would reach this Service in clear text. Use --set server.tls.secret=NAME, or behind a proxy with HTTPS --set service.allowPlainHttp=true" }}
+        {{- end }}
+        - {name: DKRON_ALLOW_PLAIN_HTTP, value: "true"} # not a flag, which an older image would refuse
+        {{- end }}
         {{- else if $keySecret.name }}
         - name: DKRON_ENCRYPT
           valueFrom: {secretKeyRef: {name: {{ quote $keySecret.name }}, key: {{ $keySecret.key | default "agent-key" | quote }}}}

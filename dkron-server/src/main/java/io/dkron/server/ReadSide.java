@@ -151,8 +151,10 @@ record ReadSide(
                 parts.cluster()::removed,
                 parts.cluster()::copyAge,
                 parts.settings().duration(Setting.ACCOUNTS_MAX_AGE));
+        LeaderRoute guarded = PortGuard.refusingOpenLogin(
+                leader, parts.settings(), parts.cluster().peers(), accounts::controlled);
         return AccessFactory.create(
-                parts.settings(), accounts, gate, staleness, secretService, leader, parts.answers());
+                parts.settings(), accounts, gate, staleness, secretService, guarded, parts.answers());
     }
 
     /** What the leader computes plans and previews from. */

@@ -502,6 +502,11 @@ public final class Server {
         return access;
     }
 
+    /** Whether this server's copy of the store has a user or token. */
+    boolean hasAccounts() {
+        return copy.accounts().controlled();
+    }
+
     public ExecutionService executions() {
         return executions;
     }

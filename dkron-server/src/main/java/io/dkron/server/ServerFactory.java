@@ -3,6 +3,7 @@ package io.dkron.server;
 import io.dkron.agent.gossip.GossipConfig;
 import io.dkron.agent.gossip.SelfMember;
 import io.dkron.agent.node.AgentSettings;
+import io.dkron.agent.node.ClusterPorts;
 import io.dkron.agent.node.LifeCycle;
 import io.dkron.agent.node.NodeData;
 import io.dkron.agent.node.Reload;
@@ -72,6 +73,7 @@ public final class ServerFactory implements AutoCloseable {
         Path directory = settings.path(Setting.DATA_DIR).orElseThrow();
         NodeData data = NodeData.open(directory, !ProcessBridge.isLaunched());
         opened.add("data directory", data);
+        PortGuard.prepare(settings);
         data.claim(settings);
         RpcSecurity security = RpcSecurity.from(settings);
         EngineThreads workers = new EngineThreads(container.threads(), System::nanoTime);
@@ -87,7 +89,9 @@ public final class ServerFactory implements AutoCloseable {
         opened.add("time limits", limits::shutdownNow);
         Telemetry telemetry = Telemetry.of(settings, SelfMember.name(settings), Version.text());
         opened.add("telemetry", telemetry);
-        ClusterPart cluster = cluster(data, clients, workers, later);
+        GossipConfig gossip =
+                GossipConfig.from(settings).remembering(data.directory().resolve(NodeData.MEMBERS));
+        ClusterPart cluster = cluster(data, new GossipedCluster.Contact(gossip, clients, fatal), workers, later);
         Server server = new Server(new ServerParts(
                 settings,
                 data.identity(),
@@ -110,14 +114,22 @@ public final class ServerFactory implements AutoCloseable {
                 later,
                 limits,
                 ProcessBridge::exit));
+        if (ClusterPorts.areOpen(settings)) {
+            PortGuard guard = new PortGuard(settings, cluster.peers(), gossip.encryption(), security, fatal);
+            opened.add("port guard", cluster.peers().onChange(guard::gossipStarted));
+            server.access().onChange(() -> {
+                if (server.hasAccounts()) {
+                    guard.loginBegan();
+                }
+            });
+        }
         return new Made(server, new Reload(cluster.peers(), security, Version.text()));
     }
 
-    private ClusterPart cluster(NodeData data, RpcClients clients, EngineThreads workers, EngineTimer later)
+    private ClusterPart cluster(
+            NodeData data, GossipedCluster.Contact contact, EngineThreads workers, EngineTimer later)
             throws IOException {
         StoreRequest request = request(data.directory());
-        GossipedCluster.Contact contact = new GossipedCluster.Contact(
-                GossipConfig.from(settings).remembering(data.directory().resolve(NodeData.MEMBERS)), clients, fatal);
         String leaderKey = Layout.json(settings.string(Setting.KEYSPACE)).keys().leader();
         if (Clusters.embedded(settings)) {
             Clusters.oldFile(settings, data)

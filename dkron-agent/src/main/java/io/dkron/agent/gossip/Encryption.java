@@ -14,7 +14,7 @@ import org.jgroups.stack.Protocol;
 
 /**
  * The cluster's key, what an agent has in its place, or none. Keys of single purposes are derived from it, so one secret
- * guards every port and no purpose learns another's key. Never printed. Immutable.
+ * guards every port and no purpose learns another's key. Never printed. Safe for many threads.
  */
 public final class Encryption {
     /** Purpose of the key that encrypts gossip. */
@@ -22,7 +22,7 @@ public final class Encryption {
 
     private static final byte[] SALT = "dkron cluster key 1".getBytes(StandardCharsets.US_ASCII);
 
-    private final Optional<byte[]> key;
+    private volatile Optional<byte[]> key;
     private final Optional<AgentKey> agentKey;
 
     private Encryption(Optional<byte[]> key, Optional<AgentKey> agentKey) {
@@ -54,6 +54,14 @@ public final class Encryption {
             throw new IllegalArgumentException("a key has 16, 24 or 32 bytes, not " + bytes.length);
         }
         return new Encryption(Optional.of(bytes), Optional.empty());
+    }
+
+    /** Begins to use a cluster key where there was none, also in the protocols that exist already. */
+    public void adopt(String base64) {
+        if (enabled()) {
+            throw new IllegalStateException("a key cannot be replaced");
+        }
+        key = of(base64).key;
     }
 
     public boolean enabled() {
@@ -89,7 +97,7 @@ public final class Encryption {
     }
 
     Protocol protocol(String purpose, BiConsumer<Address, String> refused) {
-        return new SecuredProtocol(purpose, derive(purpose), refused);
+        return new SecuredProtocol(purpose, () -> derive(purpose), refused);
     }
 
     /** Extract and expand of RFC 5869 for one block. */

@@ -1,5 +1,6 @@
 package io.dkron.agent.gossip;
 
+import io.dkron.agent.config.OwnKey;
 import io.dkron.agent.pem.OutboundTls;
 import io.dkron.core.config.HostPort;
 import io.dkron.core.config.JoinQuery;
@@ -66,7 +67,7 @@ public record GossipConfig(
                 GossipTiming.of(
                         settings.string(Setting.PROFILE), Math.max(1, settings.integer(Setting.RAFT_MULTIPLIER))),
                 settings.reconnectTimeout(),
-                Encryption.of(settings.string(Setting.ENCRYPT)),
+                Encryption.of(OwnKey.orEncrypt(settings)),
                 Optional.empty());
     }
 

@@ -16,6 +16,20 @@ public final class RememberedMembers {
      * @param file need not exist
      */
     public static boolean onNetwork(Path file) {
+        // An address in digits: nothing is looked up.
+        return any(file, peer -> !InetAddress.getByName(peer.member().address()).isLoopbackAddress());
+    }
+
+    /** Whether a node knew members that may come back. So it seems if the file cannot be read. */
+    public static boolean anyExpected(Path file) {
+        return any(file, Peer::expectedBack);
+    }
+
+    private interface Condition {
+        boolean holds(Peer peer) throws IOException;
+    }
+
+    private static boolean any(Path file, Condition condition) {
         if (!Files.exists(file)) {
             return false;
         }
@@ -23,8 +37,7 @@ public final class RememberedMembers {
             byte[] bytes = Base64.getDecoder().decode(Files.readString(file).strip());
             for (MemberRecord record :
                     Wire.read(bytes, 0, bytes.length, System.nanoTime()).records()) {
-                // An address in digits: nothing is looked up.
-                if (!InetAddress.getByName(record.peer().member().address()).isLoopbackAddress()) {
+                if (condition.holds(record.peer())) {
                     return true;
                 }
             }

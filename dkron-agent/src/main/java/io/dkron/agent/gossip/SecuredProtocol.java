@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
@@ -50,11 +51,11 @@ public final class SecuredProtocol extends Protocol {
         ClassConfigurator.add(SecuredHeader.MAGIC, SecuredHeader.class);
     }
 
-    private final Optional<byte[]> secret;
+    private final Supplier<Optional<byte[]>> secret;
     private final byte[] purpose;
     private final BiConsumer<Address, String> refused;
     private final byte[] salt = new byte[SALT_BYTES];
-    private final Optional<SecretKeySpec> own;
+    private volatile Optional<SecretKeySpec> own;
     private final AtomicLong counter = new AtomicLong();
     private final RateLimitedLog log = new RateLimitedLog(System::nanoTime);
     private final Map<ByteBuffer, Sender> senders = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
@@ -64,13 +65,21 @@ public final class SecuredProtocol extends Protocol {
         }
     });
 
-    SecuredProtocol(String purpose, Optional<byte[]> secret, BiConsumer<Address, String> refused) {
+    SecuredProtocol(String purpose, Supplier<Optional<byte[]>> secret, BiConsumer<Address, String> refused) {
         this.secret = secret;
         this.purpose = purpose.getBytes(StandardCharsets.UTF_8);
         this.refused = refused;
         this.id = PROTOCOL_ID;
         RANDOM.nextBytes(salt);
-        this.own = secret.map(key -> keyOf(key, salt));
+        this.own = secret.get().map(key -> keyOf(key, salt));
+    }
+
+    /** The key of this process. A node that had none can get one while it runs. */
+    private Optional<SecretKeySpec> own() {
+        if (own.isEmpty()) {
+            secret.get().ifPresent(key -> own = Optional.of(keyOf(key, salt)));
+        }
+        return own;
     }
 
     private static SecretKeySpec keyOf(byte[] secret, byte[] salt) {
@@ -79,7 +88,7 @@ public final class SecuredProtocol extends Protocol {
 
     @Override
     public Object down(Message message) {
-        if (own.isEmpty() || message.getHeader(id) != null) {
+        if (own().isEmpty() || message.getHeader(id) != null) {
             return down_prot.down(message);
         }
         try {
@@ -136,13 +145,13 @@ public final class SecuredProtocol extends Protocol {
     private Optional<Message> open(Message message) {
         SecuredHeader header = message.getHeader(id);
         if (header == null) {
-            return secret.isEmpty() ? Optional.of(message) : refuse(message, SecuredHeader.NEEDS_KEY);
+            return own().isEmpty() ? Optional.of(message) : refuse(message, SecuredHeader.NEEDS_KEY);
         }
         if (header.kind() != SecuredHeader.SEALED) {
             noticed(message.getSrc(), header.kind());
             return Optional.empty();
         }
-        if (secret.isEmpty()) {
+        if (own().isEmpty()) {
             return refuse(message, SecuredHeader.NO_KEY);
         }
         try {
@@ -163,7 +172,7 @@ public final class SecuredProtocol extends Protocol {
         System.arraycopy(message.getArray(), message.getOffset(), sealed, 0, sealed.length);
         ByteBuffer name = ByteBuffer.wrap(sealed, 0, SALT_BYTES).slice();
         Sender known = senders.get(name);
-        Sender sender = known == null ? new Sender(keyOf(secret.orElseThrow(), saltOf(sealed))) : known;
+        Sender sender = known == null ? new Sender(keyOf(secret.get().orElseThrow(), saltOf(sealed))) : known;
         byte[] clear = cipher(Cipher.DECRYPT_MODE, sender.key, sealed).doFinal(sealed, PREFIX, sealed.length - PREFIX);
         Sender kept = known != null ? known : keep(saltOf(sealed), sender);
         if (!kept.first(ByteBuffer.wrap(sealed).getLong(SALT_BYTES))) {
@@ -201,7 +210,8 @@ public final class SecuredProtocol extends Protocol {
 
     private void noticed(Address from, byte kind) {
         String reason = switch (kind) {
-            case SecuredHeader.NEEDS_KEY -> "it has --encrypt set, this node does not";
+            case SecuredHeader.NEEDS_KEY ->
+                "it has --encrypt set, this node does not; print the key there with dkron keygen --show, and use it here: dkron agent --encrypt KEY ...";
             case SecuredHeader.NO_KEY -> "it has no --encrypt, this node does";
             default -> "its --encrypt key differs from this node's";
         };

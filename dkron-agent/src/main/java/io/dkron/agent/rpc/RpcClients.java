@@ -46,13 +46,16 @@ public final class RpcClients implements AutoCloseable {
 
     private final Executor executor;
     private final RpcSecurity security;
-    private final Optional<SslContext> tls;
+    private volatile Optional<SslContext> tls;
     private final Map<InetSocketAddress, Connection> connections = new HashMap<>();
     private Optional<MultiThreadIoEventLoopGroup> loop = Optional.empty();
     private boolean closed;
 
-    /** @param clear to a member that cannot be asked by TLS though there is a key, since its version is older */
-    private record Connection(ManagedChannel channel, boolean clear) {}
+    /**
+     * @param clear to a member that cannot be asked by TLS though there is a key, since its version is older
+     * @param keyed whether this node had its key when the connection was made
+     */
+    private record Connection(ManagedChannel channel, boolean clear, boolean keyed) {}
 
     /** Without encryption. @param executor runs what follows an answer */
     public RpcClients(Executor executor) {
@@ -63,8 +66,8 @@ public final class RpcClients implements AutoCloseable {
     public RpcClients(Executor executor, RpcSecurity security) {
         this.executor = Objects.requireNonNull(executor, "executor");
         this.security = Objects.requireNonNull(security, "security");
-        this.tls =
-                security.files().map(TlsFiles::client).or(() -> security.byKey().map(ClusterTls::client));
+        this.tls = security.files().map(TlsFiles::client);
+        security.onTlsByKey(key -> tls = Optional.of(key.client()));
     }
 
     /** Where a member's RPC port is. */
@@ -81,15 +84,16 @@ public final class RpcClients implements AutoCloseable {
             throw new IllegalStateException("the node stops");
         }
         boolean clear = security.byKey().filter(key -> key.isOlder(address)).isPresent();
+        boolean keyed = security.hasKey();
         Connection known = connections.get(address);
-        if (known != null && known.clear() == clear && usable(known.channel())) {
+        if (known != null && known.clear() == clear && known.keyed() == keyed && usable(known.channel())) {
             return known.channel();
         }
         if (known != null) {
             known.channel().shutdown(); // calls under way may end
         }
         ManagedChannel fresh = open(address, clear);
-        connections.put(address, new Connection(fresh, clear));
+        connections.put(address, new Connection(fresh, clear, keyed));
         return fresh;
     }
 
@@ -180,7 +184,7 @@ public final class RpcClients implements AutoCloseable {
 
     /** @param callback runs when {@link #believes} changes for a member; must return at once */
     public void onDisproved(Runnable callback) {
-        security.byKey().ifPresent(key -> key.claims().onDisproved(callback));
+        security.onTlsByKey(key -> key.claims().onDisproved(callback));
     }
 
     @Override

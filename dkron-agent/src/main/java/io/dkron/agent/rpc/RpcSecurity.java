@@ -1,15 +1,21 @@
 package io.dkron.agent.rpc;
 
+import io.dkron.agent.config.OwnKey;
 import io.dkron.agent.gossip.Encryption;
 import io.dkron.agent.gossip.Peer;
 import io.dkron.core.config.AgentKey;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
+import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * How nodes authenticate each other when they call: what this node presents, and what it demands of others. Certificates
@@ -17,7 +23,7 @@ import java.util.Optional;
  */
 public final class RpcSecurity {
     /** No encryption, and every call is accepted. */
-    public static final RpcSecurity NONE = new RpcSecurity(Optional.empty(), "", Optional.empty());
+    public static final RpcSecurity NONE = new RpcSecurity(Optional.empty(), "", Optional.empty(), false);
 
     /** Separates the token from what else is derived from the same key. */
     private static final String TOKEN = "dkron rpc token 1";
@@ -26,14 +32,57 @@ public final class RpcSecurity {
     private static final String MARK = "rpc-encrypted";
 
     private final Optional<TlsFiles> files;
-    private final Optional<ClusterTls> byKey;
-    private final Optional<String> token;
+    private final Optional<Path> mark;
+    private final boolean mayAdopt;
+    private final List<Consumer<ClusterTls>> waiting = new ArrayList<>();
+    private volatile Optional<ClusterTls> byKey = Optional.empty();
+    private volatile Optional<String> token = Optional.empty();
 
-    private RpcSecurity(Optional<TlsFiles> files, String encrypt, Optional<Path> mark) {
+    private RpcSecurity(Optional<TlsFiles> files, String encrypt, Optional<Path> mark, boolean mayAdopt) {
         this.files = Objects.requireNonNull(files, "files");
-        Optional<String> key = Optional.of(encrypt).filter(given -> !given.isEmpty());
-        this.token = key.filter(given -> !AgentKey.isMeant(given)).map(RpcSecurity::token);
-        this.byKey = key.filter(given -> files.isEmpty()).map(given -> new ClusterTls(given, mark));
+        this.mark = mark;
+        this.mayAdopt = mayAdopt && encrypt.isEmpty();
+        if (!encrypt.isEmpty()) {
+            use(encrypt);
+        }
+    }
+
+    private void use(String key) {
+        if (!AgentKey.isMeant(key)) {
+            token = Optional.of(token(key));
+        }
+        if (files.isEmpty()) {
+            ClusterTls tls = new ClusterTls(key, mark);
+            waiting.forEach(callback -> callback.accept(tls));
+            byKey = Optional.of(tls);
+        }
+    }
+
+    /** Begins to use the key that a server has made for itself, also on connections that are open already. */
+    public synchronized void adopt(String key) {
+        if (!mayAdopt || hasKey()) {
+            throw new IllegalStateException("only a server without a key can get one");
+        }
+        use(key);
+    }
+
+    /** Whether callers have to prove a key. */
+    boolean hasKey() {
+        return token.isPresent() || byKey.isPresent();
+    }
+
+    /** Whether {@link #byKey} is present, or may be later. */
+    boolean mayUseTlsByKey() {
+        return byKey.isPresent() || (mayAdopt && files.isEmpty());
+    }
+
+    /** Calls back as soon as {@link #byKey} is present. */
+    synchronized void onTlsByKey(Consumer<ClusterTls> callback) {
+        if (byKey.isPresent()) {
+            callback.accept(byKey.get());
+        } else if (mayAdopt) {
+            waiting.add(callback);
+        }
     }
 
     /** Certificates and keys from files. */
@@ -59,7 +108,7 @@ public final class RpcSecurity {
         if (settings.path(Setting.CERT_FILE).isPresent()) {
             return Map.of(Peer.RPC_TLS, "certificate");
         }
-        String encrypt = settings.string(Setting.ENCRYPT);
+        String encrypt = OwnKey.orEncrypt(settings);
         if (encrypt.isEmpty()) {
             return Map.of();
         }
@@ -80,13 +129,20 @@ public final class RpcSecurity {
                         settings.bool(Setting.CLIENT_CERT_AUTH))));
         return new RpcSecurity(
                 tls,
-                settings.string(Setting.ENCRYPT),
-                settings.path(Setting.DATA_DIR).map(data -> data.resolve(MARK)));
+                OwnKey.orEncrypt(settings),
+                settings.path(Setting.DATA_DIR).map(data -> data.resolve(MARK)),
+                OwnKey.appliesTo(settings));
     }
 
     /** @param encrypt the cluster's key in base64, or an agent key; empty for none */
     public static RpcSecurity of(Optional<TlsFiles> tls, String encrypt) {
-        return new RpcSecurity(tls, encrypt, Optional.empty());
+        return new RpcSecurity(tls, encrypt, Optional.empty(), false);
+    }
+
+    /** Whether a call failed because the other node does not speak TLS; nothing was sent then. */
+    public static boolean foundNoTls(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(NotSslRecordException.class::isInstance);
     }
 
     /** Reads the files again. @return what is wrong with them; empty when they are in use, or there are none */
@@ -115,7 +171,6 @@ public final class RpcSecurity {
     /** Without the secret. */
     @Override
     public String toString() {
-        return "RpcSecurity[files=" + files.isPresent() + ", key="
-                + (token.isPresent() || byKey.isPresent() ? "***" : "none") + "]";
+        return "RpcSecurity[files=" + files.isPresent() + ", key=" + (hasKey() ? "***" : "none") + "]";
     }
 }

@@ -69,9 +69,7 @@ public final class RpcServer implements AutoCloseable {
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true);
         services.forEach(builder::addService);
-        if (security.token().isPresent() || security.byKey().isPresent()) {
-            builder.intercept(Tokens.checked(security.token(), security.byKey()));
-        }
+        builder.intercept(Tokens.checked(security));
         try {
             return new RpcServer(builder.build().start(), loop);
         } catch (IOException e) {
@@ -83,9 +81,8 @@ public final class RpcServer implements AutoCloseable {
     }
 
     private static NettyServerBuilder builder(InetSocketAddress address, RpcSecurity security) {
-        if (security.byKey().isPresent()) {
-            return NettyServerBuilder.forAddress(
-                    address, TlsOrClear.credentials(security.byKey().get().server()));
+        if (security.mayUseTlsByKey()) {
+            return NettyServerBuilder.forAddress(address, TlsOrClear.credentials(security));
         }
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
         security.files().ifPresent(files -> builder.sslContext(files.server()));

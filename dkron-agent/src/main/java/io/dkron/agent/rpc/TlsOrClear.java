@@ -13,7 +13,6 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.lang.System.Logger;
@@ -34,20 +33,21 @@ final class TlsOrClear implements InternalProtocolNegotiator.ProtocolNegotiator 
     /** Header of a TLS record. */
     private static final int FIRST_BYTES = 5;
 
-    private final InternalProtocolNegotiator.ProtocolNegotiator tls;
+    private volatile Optional<InternalProtocolNegotiator.ProtocolNegotiator> tls = Optional.empty();
     private final InternalProtocolNegotiator.ProtocolNegotiator clear = InternalProtocolNegotiators.serverPlaintext();
 
-    private TlsOrClear(SslContext context) {
-        this.tls = InternalProtocolNegotiators.serverTls(context);
-    }
+    private TlsOrClear() {}
 
-    static ServerCredentials credentials(SslContext context) {
-        return InternalNettyServerCredentials.create(new TlsOrClear(context));
+    /** Until the node has a key, all connections are taken for clear ones. */
+    static ServerCredentials credentials(RpcSecurity security) {
+        TlsOrClear both = new TlsOrClear();
+        security.onTlsByKey(key -> both.tls = Optional.of(InternalProtocolNegotiators.serverTls(key.server())));
+        return InternalNettyServerCredentials.create(both);
     }
 
     @Override
     public AsciiString scheme() {
-        return tls.scheme();
+        return tls.orElse(clear).scheme();
     }
 
     @Override
@@ -57,7 +57,7 @@ final class TlsOrClear implements InternalProtocolNegotiator.ProtocolNegotiator 
 
     @Override
     public void close() {
-        tls.close();
+        tls.ifPresent(InternalProtocolNegotiator.ProtocolNegotiator::close);
         clear.close();
     }
 
@@ -86,7 +86,7 @@ final class TlsOrClear implements InternalProtocolNegotiator.ProtocolNegotiator 
             }
             boolean encrypted = SslHandler.isEncrypted(in, false);
             context.pipeline().addAfter(context.name(), null, new FailureLog());
-            context.pipeline().addAfter(context.name(), null, (encrypted ? tls : clear).newHandler(grpc));
+            context.pipeline().addAfter(context.name(), null, (encrypted ? tls.orElse(clear) : clear).newHandler(grpc));
             context.fireUserEventTriggered(begin.get());
             context.pipeline().remove(this); // passes the bytes on
         }

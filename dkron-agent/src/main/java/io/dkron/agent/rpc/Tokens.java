@@ -68,17 +68,19 @@ final class Tokens {
     }
 
     /**
-     * For a server.
-     *
-     * @param token empty where clear calls are refused: an agent key has none
-     * @param key with it, encrypted calls have proved a key, and clear ones are for older nodes
+     * For a server. With TLS by a key, encrypted calls have proved that key, and clear ones are for older nodes. An agent key has
+     * no token, and refuses those.
      */
-    static ServerInterceptor checked(Optional<String> token, Optional<ClusterTls> key) {
-        byte[] expected = token.orElse("").getBytes(StandardCharsets.US_ASCII);
+    static ServerInterceptor checked(RpcSecurity security) {
         return new ServerInterceptor() {
             @Override
             public <Q, A> ServerCall.Listener<Q> interceptCall(
                     ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                if (!security.hasKey()) {
+                    return next.startCall(call, headers);
+                }
+                Optional<String> token = security.token();
+                Optional<ClusterTls> key = security.byKey();
                 SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
                 if (key.isPresent() && session != null) {
                     return key.get().mayCall(session, call.getMethodDescriptor())
@@ -88,6 +90,7 @@ final class Tokens {
                 if (token.isEmpty()) {
                     return refuse(call, "no encryption", "upgrade the caller, or give it a key of this cluster");
                 }
+                byte[] expected = token.get().getBytes(StandardCharsets.US_ASCII);
                 String shown = headers.get(KEY);
                 // Takes the same time wherever the difference is.
                 if (shown == null || !MessageDigest.isEqual(shown.getBytes(StandardCharsets.US_ASCII), expected)) {

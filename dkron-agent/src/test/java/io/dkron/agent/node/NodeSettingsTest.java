@@ -2,6 +2,7 @@ package io.dkron.agent.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.agent.config.OwnKey;
 import io.dkron.core.config.HostPort;
 import io.dkron.core.config.NetAddress;
 import io.dkron.core.config.SettingSource;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who can reach a node that nobody protected. */
 class NodeSettingsTest {
@@ -68,26 +71,58 @@ class NodeSettingsTest {
     @Test
     void whoProtectsOrNamesAnAddressIsReachedOverTheNetwork() throws IOException {
         assertThat(listens("encrypt=MDEyMzQ1Njc4OWFiY2RlZg==", "join=10.0.0.8")).isEqualTo(NETWORK);
-        assertThat(listens("insecure=true", "join=10.0.0.8")).isEqualTo(NETWORK);
-        assertThat(listens("interface=eth0")).isEqualTo(NETWORK);
-        assertThat(listens("bind-addr=10.0.0.9", "join=10.0.0.8").host()).isEqualTo("10.0.0.9");
+        assertThat(listens("trusted-network=true", "join=10.0.0.8")).isEqualTo(NETWORK);
+        assertThat(listens("server=true", "interface=eth0")).isEqualTo(NETWORK);
+        assertThat(listens("server=true", "bind-addr=10.0.0.9").host()).isEqualTo("10.0.0.9");
     }
 
     @Test
-    void aSecondNodeIsToldWhichKeyToUse() throws IOException {
-        assertThat(read("retry-join=10.0.0.8").problems()).singleElement().satisfies(problem -> {
-            assertThat(problem.field()).isEqualTo("retry-join");
-            assertThat(problem.message()).contains("10.0.0.8", "encrypt", "dkron keygen", "bind-addr");
-        });
+    void neitherInsecureNorALoginMovesThePortsToTheNetwork() throws IOException {
+        assertThat(listens("server=true", "insecure=true")).isEqualTo(LOOPBACK);
+        assertThat(listens("server=true", "require-login=true")).isEqualTo(LOOPBACK);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "retry-join=10.0.0.8",
+                "bind-addr=10.0.0.7",
+                "insecure=true join=10.0.0.8",
+                "server=true bind-addr=0.0.0.0 bootstrap-expect=3",
+                "server=true join=10.0.0.8 cert-file=a key-file=b client-cert-auth=true",
+                "server=true join=127.0.0.2 require-login=true"
+            })
+    void aNodeOfAClusterIsRefusedWithoutAKey(String given) throws IOException {
+        assertRefused(given.split(" "));
+        assertThat(read((given + " trusted-network=true").split(" ")).problems())
+                .isEmpty();
+        assertThat(read((given + " encrypt=MDEyMzQ1Njc4OWFiY2RlZg==").split(" "))
+                        .problems())
+                .isEmpty();
+        assertThat(data).isEmptyDirectory();
     }
 
     @Test
-    void aMemberOfAClusterStaysReachable() throws IOException {
-        Files.createFile(data.resolve(NodeData.IDENTITY));
-        Settings agent = read("join=10.0.0.8").orThrow();
-        assertThat(agent.bindAddress()).isEqualTo(NETWORK);
-        assertThat(agent.warnings()).singleElement().asString().contains("without --encrypt");
+    void aServerThatRemembersMembersKeepsItsAddressAndIsNotCutOffByANewKey() throws IOException {
         Files.writeString(data.resolve(NodeData.MEMBERS), "cannot be read");
+        assertRefused("server=true");
+        assertThat(listens("server=true", "trusted-network=true")).isEqualTo(NETWORK);
+        OwnKey.create(data);
         assertThat(listens("server=true")).isEqualTo(NETWORK);
+    }
+
+    @Test
+    void aDamagedKeyStopsTheStart() throws IOException {
+        Files.writeString(data.resolve(OwnKey.FILE), "");
+        assertThat(read("server=true").problems())
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.message()).contains("cluster.key is damaged"));
+    }
+
+    private void assertRefused(String... given) throws IOException {
+        assertThat(read(given).problems())
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.message())
+                        .contains("dkron agent --encrypt KEY", "dkron keygen --show", "dkron agent --trusted-network"));
     }
 }

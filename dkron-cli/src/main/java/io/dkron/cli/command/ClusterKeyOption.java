@@ -17,11 +17,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** Finds the cluster key where {@code dkron agent} would: in a flag, the environment or the configuration file. */
+/** Finds the cluster key where {@code dkron agent} would: in a flag, the environment, the configuration file or the data directory. */
 final class ClusterKeyOption {
     @Option(
             names = "--encrypt",
@@ -35,8 +36,11 @@ final class ClusterKeyOption {
             description = "configuration file with the cluster key (default: the one that dkron agent finds)")
     private String config = "";
 
+    @Mixin
+    private DataDirectoryOption data;
+
     boolean isGiven() {
-        return !encrypt.isEmpty() || !config.isEmpty();
+        return !encrypt.isEmpty() || !config.isEmpty() || data.isGiven();
     }
 
     /** @throws ParameterException if there is no key, or none that is a cluster's */
@@ -46,16 +50,18 @@ final class ClusterKeyOption {
         if (found.isEmpty() && config.isEmpty()) {
             found = variables.find(Setting.ENCRYPT);
         }
-        if (found.isEmpty()) {
-            found = file(spec, variables).flatMap(file -> file.find(Setting.ENCRYPT));
+        if (found.isPresent()) {
+            return checked(spec, found.get());
         }
-        if (found.isEmpty()) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "there is no cluster key: run this on a server, name its configuration file with --config,"
-                            + " or set DKRON_ENCRYPT");
-        }
-        return checked(spec, found.get());
+        Optional<ConfigFile> file = file(spec, variables);
+        return file.flatMap(read -> read.find(Setting.ENCRYPT))
+                .map(given -> checked(spec, given))
+                .or(() -> data.ownKey(spec, file.flatMap(read -> read.find(Setting.DATA_DIR))))
+                .orElseThrow(
+                        () -> new ParameterException(
+                                spec.commandLine(),
+                                "there is no cluster key: run this on a server as its user, with its --config or --data-dir, or set"
+                                        + " DKRON_ENCRYPT. A server on loopback without a login has none; to make one: dkron keygen"));
     }
 
     private Optional<SettingSource.Given> flag() throws IOException {

@@ -12,13 +12,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Prints a key for {@code encrypt}, and nothing else: a new one, or the one that a cluster's agents can have. */
+/** Prints a key for {@code encrypt}, and nothing else: a new one, that of a cluster, or that of its agents. */
 @Command(
         name = "keygen",
         description = {
             "Print a new encryption key: 16 random bytes in base64.",
-            "With --agent: print the key with which nodes of a cluster can only be agents. It follows from the cluster key,"
-                    + " which is read from --encrypt, DKRON_ENCRYPT or the configuration file."
+            "With --show or --agent: print a key of an existing cluster. Its cluster key is read from --encrypt,"
+                    + " DKRON_ENCRYPT, the configuration file or the data directory."
         })
 final class KeygenCommand implements Callable<Integer> {
     private static final int BYTES = 16;
@@ -31,18 +31,23 @@ final class KeygenCommand implements Callable<Integer> {
             description = "print the agent key of a cluster, always the same for the same cluster key")
     private boolean agent;
 
+    @Option(names = "--show", description = "print the cluster key, for nodes that join")
+    private boolean show;
+
     @Mixin
     private ClusterKeyOption clusterKey;
 
     @Override
     public Integer call() throws IOException {
-        if (agent) {
-            String text = RpcSecurity.agentKey(clusterKey.read(spec)).text();
-            spec.commandLine().getOut().println(text);
+        if (agent || show) {
+            String key = clusterKey.read(spec);
+            spec.commandLine()
+                    .getOut()
+                    .println(agent ? RpcSecurity.agentKey(key).text() : key);
             return 0;
         }
         if (clusterKey.isGiven()) {
-            throw new ParameterException(spec.commandLine(), "a new key follows from no other: add --agent");
+            throw new ParameterException(spec.commandLine(), "a new key follows from no other: add --agent or --show");
         }
         byte[] key = new byte[BYTES];
         new SecureRandom().nextBytes(key);

@@ -23,6 +23,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ForkJoinPool;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -64,6 +65,9 @@ final class RpcTarget {
             description = "private key of the certificate (or DKRON_KEY_FILE)")
     private String key = "";
 
+    @Mixin
+    private DataDirectoryOption data;
+
     /** A call on a connection. It prints the result and returns the exit code. */
     @FunctionalInterface
     interface Asking {
@@ -78,7 +82,7 @@ final class RpcTarget {
         List<RpcSecurity> securities = securities(spec);
         for (HostPort node : addresses(spec)) {
             if (listens(new InetSocketAddress(node.host(), node.port()))) {
-                return asked(err, asking, node, securities);
+                return asked(spec, asking, node, securities);
             }
             silent.add(node.toString());
         }
@@ -88,7 +92,7 @@ final class RpcTarget {
     }
 
     /**
-     * TLS files and cluster key from the flags, or else from the environment. Errors name the flag. With both, the key alone
+     * TLS files and cluster key from the flags, the environment or the data directory. Errors name the flag. With both, the key alone
      * comes second: the authorities may be there for the API, whose commands read the same variable.
      */
     private List<RpcSecurity> securities(CommandSpec spec) {
@@ -99,10 +103,15 @@ final class RpcTarget {
                     ? Optional.of(TlsFiles.read(new TlsFiles.Paths(shown, file(key, "DKRON_KEY_FILE"), ca, false)))
                     : Optional.empty();
             String clusterKey = clusterKey(spec);
-            RpcSecurity first = RpcSecurity.of(tls, clusterKey);
-            return tls.isEmpty() || clusterKey.isEmpty()
-                    ? List.of(first)
-                    : List.of(first, RpcSecurity.of(Optional.empty(), clusterKey));
+            Optional<String> own = clusterKey.isEmpty() ? data.ownKey(spec, Optional.empty()) : Optional.empty();
+            String used = own.orElse(clusterKey);
+            List<RpcSecurity> all = new ArrayList<>(List.of(RpcSecurity.of(tls, used)));
+            if (tls.isPresent() && !used.isEmpty()) {
+                all.add(RpcSecurity.of(Optional.empty(), used));
+            } else if (own.isPresent()) { // it may be the key of another server than the one that is called
+                all.add(RpcSecurity.NONE);
+            }
+            return all;
         } catch (UncheckedIOException | IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
@@ -164,16 +173,18 @@ final class RpcTarget {
         }
     }
 
-    private int asked(PrintWriter err, Asking asking, HostPort node, List<RpcSecurity> securities) {
+    private int asked(CommandSpec spec, Asking asking, HostPort node, List<RpcSecurity> securities) {
         try (RpcClients clients = new RpcClients(ForkJoinPool.commonPool(), securities.get(0))) {
             return asking.ask(clients.channel(new InetSocketAddress(node.host(), node.port())), node);
         } catch (StatusRuntimeException e) {
-            if (securities.size() == 1 || !isUntrusted(e)) {
-                err.println("dkron: the node at " + node + " " + reason(e.getStatus()));
+            if (securities.size() == 1 || !(isUntrusted(e) || RpcSecurity.foundNoTls(e))) {
+                spec.commandLine()
+                        .getErr()
+                        .println("dkron: the node at " + node + " " + reason(e.getStatus(), spec.qualifiedName()));
                 return 1;
             }
         }
-        return asked(err, asking, node, securities.subList(1, securities.size()));
+        return asked(spec, asking, node, securities.subList(1, securities.size()));
     }
 
     /** Whether this side refused the node's certificate: nothing was sent then. */
@@ -186,7 +197,7 @@ final class RpcTarget {
         return false;
     }
 
-    private String reason(Status status) {
+    private String reason(Status status, String command) {
         if (status.getCode() == Status.Code.UNAVAILABLE && isUntrusted(status.getCause())) {
             return "has no certificate of these authorities (--trusted-ca-file); if the cluster has a key, set --encrypt";
         }
@@ -196,7 +207,10 @@ final class RpcTarget {
         return switch (status.getCode()) {
             case UNAUTHENTICATED, PERMISSION_DENIED ->
                 "refused the call" + detail
-                        + (given(encrypt, "DKRON_ENCRYPT").isPresent() ? "" : "; set the cluster's key with --encrypt");
+                        + (given(encrypt, "DKRON_ENCRYPT").isPresent()
+                                ? ""
+                                : "; set the cluster's key with --encrypt or DKRON_ENCRYPT, or run this as the server's user: "
+                                        + command + " --data-dir DIRECTORY");
             case UNIMPLEMENTED -> "does not support this call; it is an agent, or an older version";
             case DEADLINE_EXCEEDED -> "did not answer in time";
             case UNAVAILABLE -> "closed the connection" + detail + "; does it require TLS (--trusted-ca-file)?";

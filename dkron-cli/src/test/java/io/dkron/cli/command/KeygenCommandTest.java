@@ -2,6 +2,8 @@ package io.dkron.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.agent.config.OwnKey;
+import io.dkron.agent.rpc.RpcSecurity;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -45,6 +47,17 @@ class KeygenCommandTest {
         assertThat(run("keygen", "--agent", "--config", config("server: true\nencrypt: \"" + KEY + "\"\n")))
                 .isZero();
         assertThat(out).hasToString(AGENT_KEY + System.lineSeparator());
+    }
+
+    @Test
+    void theKeyThatAServerMadeIsFoundInItsDataDirectory() throws IOException {
+        String own = OwnKey.create(folder);
+        assertThat(run("keygen", "--show", "--config", config("data-dir: " + folder)))
+                .isZero();
+        assertThat(run("keygen", "--agent", "--config", config("server: true"), "--data-dir", folder.toString()))
+                .isZero();
+        assertThat(out.toString().lines())
+                .containsExactly(own, RpcSecurity.agentKey(own).text());
     }
 
     @Test

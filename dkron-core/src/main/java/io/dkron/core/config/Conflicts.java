@@ -17,6 +17,10 @@ import java.util.Optional;
 
 /** Checks settings against each other: contradictions, missing counterparts, and combinations that are not secure. */
 final class Conflicts {
+    private static final String PLAIN_HTTP_REMEDY =
+            "To turn HTTPS on: dkron agent --http-cert-file FILE --http-key-file FILE ... If a proxy provides it:"
+                    + " dkron agent --allow-plain-http ...";
+
     private final Map<Setting, SettingSource.Given> given;
     private final Problems problems;
     private final Settings settings;
@@ -50,7 +54,7 @@ final class Conflicts {
         headers(Setting.OTEL_HEADERS);
         origins();
         listeners();
-        openness();
+        keyring();
         agentKey();
         tls();
         notifications();
@@ -100,15 +104,28 @@ final class Conflicts {
 
     private void httpAccess() {
         HostPort address = settings.httpAddress();
-        boolean reachable = !address.host().isEmpty() && !address.isLoopback();
-        if (reachable && settings.httpAccess() == HttpAccess.LOOPBACK) {
-            Setting setting = given.containsKey(Setting.HTTP_HOST) ? Setting.HTTP_HOST : Setting.HTTP_ADDR;
+        if (address.isLoopback() || settings.httpAccess() != HttpAccess.LOOPBACK) {
+            return;
+        }
+        boolean server = settings.bool(Setting.SERVER);
+        boolean login = server && settings.mustLogIn();
+        String where = origin(given.containsKey(Setting.HTTP_HOST) ? Setting.HTTP_HOST : Setting.HTTP_ADDR);
+        if (address.host().isEmpty()) {
+            if (login) {
+                warnings.add("only this machine reaches the API, since it has no HTTPS. " + PLAIN_HTTP_REMEDY);
+            }
+        } else if (login) {
             problems.add(
-                    origin(setting),
+                    where,
+                    "passwords and tokens would reach " + address.host() + " in clear text. " + PLAIN_HTTP_REMEDY);
+        } else {
+            problems.add(
+                    where,
                     "other machines can reach " + address.host() + " and run commands there: use a loopback address, "
-                            + (settings.bool(Setting.SERVER)
-                                    ? "or add --require-login, or --insecure to let them in without login"
-                                    : "or add --insecure to allow it"));
+                            + (server
+                                    ? "or dkron agent --require-login --http-cert-file FILE --http-key-file FILE ...,"
+                                            + " or dkron agent --insecure ... to let them in without login"
+                                    : "or allow it with dkron agent --insecure ..."));
         }
     }
 
@@ -200,14 +217,7 @@ final class Conflicts {
                 || (a.host().isEmpty() && b.isLoopback());
     }
 
-    private void openness() {
-        HostPort bind = settings.bindAddress();
-        boolean guarded = !settings.string(Setting.ENCRYPT).isEmpty() || settings.mutualTls();
-        if (!bind.isLoopback() && !guarded) {
-            warnings.add(
-                    "gossip, RPC and Raft listen on " + bind.host() + " without --encrypt or mutual TLS: anyone who"
-                            + " can reach the ports can run commands; set --encrypt to a key from dkron keygen");
-        }
+    private void keyring() {
         if (given.containsKey(Setting.KEYRING_FILE)
                 && settings.string(Setting.ENCRYPT).isEmpty()) {
             problems.add(

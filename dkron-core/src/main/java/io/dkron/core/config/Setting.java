@@ -53,12 +53,21 @@ public enum Setting {
             "http-addr",
             SettingType.ADDRESS,
             ":8080",
-            "address of API and dashboard; a port alone means loopback, or with insecure or require-login all"
-                    + " interfaces"),
+            "address of API and dashboard; a port alone means loopback, or all interfaces once other machines may"
+                    + " use the API"),
     HTTP_HOST("http-host", SettingType.STRING, "", "host on a stock Open Liberty, instead of http-addr"),
     HTTP_PORT("http-port", SettingType.INT, "", "port on a stock Open Liberty, instead of http-addr", 0, 65535),
     INSECURE("insecure", SettingType.BOOL, "false", "let other machines use the API without login"),
-    REQUIRE_LOGIN("require-login", SettingType.BOOL, "false", "require a login, and let other machines use the API"),
+    REQUIRE_LOGIN(
+            "require-login",
+            SettingType.BOOL,
+            "false",
+            "require a login; with HTTPS, other machines may then use the API"),
+    ALLOW_PLAIN_HTTP(
+            "allow-plain-http",
+            SettingType.BOOL,
+            "false",
+            "let other machines log in without HTTPS, as behind a proxy that provides it"),
     ACCOUNTS_MAX_AGE(
             "accounts-max-age",
             SettingType.DURATION,
@@ -289,7 +298,7 @@ public enum Setting {
             "bind-addr",
             SettingType.ADDRESS,
             "{{ GetPrivateIP }}:8946",
-            "gossip address; RPC and Raft use the same host; without it and encrypt, a new node listens on 127.0.0.1"),
+            "gossip address; RPC and Raft use the same host; without it, encrypt and trusted-network, a new node listens on 127.0.0.1"),
     RPC_PORT("rpc-port", SettingType.INT, "6868", "RPC port", 0, 65535),
     ADVERTISE_ADDR("advertise-addr", SettingType.ADDRESS, "", "address at which other nodes reach this one"),
     ADVERTISE_RPC_PORT(
@@ -320,6 +329,11 @@ public enum Setting {
             "",
             "encryption key of gossip, Raft and RPC: 16, 24 or 32 bytes in base64; agents also take an agent key",
             Trait.SECRET),
+    TRUSTED_NETWORK(
+            "trusted-network",
+            SettingType.BOOL,
+            "false",
+            "run gossip, RPC and Raft without a key: anyone who reaches them can run commands; does not open the API"),
     BOOTSTRAP_EXPECT(
             "bootstrap-expect",
             SettingType.INT,

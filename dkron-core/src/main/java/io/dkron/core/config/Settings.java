@@ -129,7 +129,8 @@ public final class Settings {
         if (bool(Setting.INSECURE)) {
             return HttpAccess.INSECURE;
         }
-        return bool(Setting.SERVER) && mustLogIn() ? HttpAccess.LOGIN : HttpAccess.LOOPBACK;
+        boolean mayCrossNetwork = HttpCertificate.of(this).isPresent() || bool(Setting.ALLOW_PLAIN_HTTP);
+        return bool(Setting.SERVER) && mustLogIn() && mayCrossNetwork ? HttpAccess.LOGIN : HttpAccess.LOOPBACK;
     }
 
     /** Whether callers of the API have to log in even while the store knows no user. */

@@ -103,12 +103,35 @@ class SettingsTest {
     }
 
     @Test
-    void aLoginLetsOtherMachinesIn() {
+    void aLoginAloneDoesNotOpenPlainHttp() {
         assertThat(problems(flags("http-addr=0.0.0.0:8080", "require-login=true", "server=true")))
+                .singleElement()
+                .asString()
+                .contains("clear text", "dkron agent --http-cert-file", "dkron agent --allow-plain-http");
+        Settings login = Settings.from(List.of(flags("server=true", "require-login=true")))
+                .orThrow();
+        assertThat(login.httpAccess()).isEqualTo(HttpAccess.LOOPBACK);
+        assertThat(login.warnings()).singleElement().asString().contains("only this machine", "--allow-plain-http");
+        for (String other : List.of("allow-plain-http=true", "trusted-network=true")) {
+            assertThat(problems(flags("http-addr=0.0.0.0:8080", "server=true", other)))
+                    .as(other)
+                    .hasSize(1);
+        }
+    }
+
+    @Test
+    void aLoginLetsOtherMachinesIn() {
+        assertThat(problems(flags(
+                        "http-addr=0.0.0.0:8080",
+                        "require-login=true",
+                        "server=true",
+                        "http-cert-file=a",
+                        "http-key-file=b")))
                 .isEmpty();
         assertThat(problems(flags("http-addr=0.0.0.0:8080", "require-login=true")))
                 .hasSize(1); // an agent asks nobody
-        Settings settings = Settings.from(List.of(flags("server=true", "http-user=ops", "password=x")))
+        Settings settings = Settings.from(
+                        List.of(flags("server=true", "http-user=ops", "password=x", "allow-plain-http=true")))
                 .orThrow();
         assertThat(settings.httpAccess().hosts(settings.httpAddress())).containsExactly("*");
         assertThat(problems(flags("http-user=ops")))
@@ -329,7 +352,6 @@ class SettingsTest {
                 new NetAddress("eth1", InetAddress.getByName("192.168.1.7"), 24, true, false));
         Settings byDefault = Settings.from(List.of(), machine).orThrow();
         assertThat(byDefault.bindAddress()).isEqualTo(new HostPort("10.0.0.7", 8946));
-        assertThat(byDefault.warnings()).singleElement().asString().contains("without --encrypt");
 
         Settings wildcard =
                 Settings.from(List.of(flags("bind-addr=:9000")), machine).orThrow();

@@ -73,7 +73,7 @@ public final class EmbeddedCluster extends GossipedCluster {
                 parts.contact().clients(),
                 parts.store(),
                 parts.knownCluster(),
-                () -> encryption.enabled() ? List.of(encryption.protocol("raft")) : List.of(),
+                () -> List.of(encryption.protocol("raft")),
                 List.of(rule, this),
                 election,
                 rule,

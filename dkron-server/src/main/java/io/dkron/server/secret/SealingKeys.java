@@ -1,5 +1,6 @@
 package io.dkron.server.secret;
 
+import io.dkron.agent.config.OwnKey;
 import io.dkron.agent.disk.DurableText;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
@@ -42,7 +43,8 @@ final class SealingKeys {
 
     /** @param alone whether no other server has to open what this one seals */
     SealingKeys(Settings settings, BooleanSupplier alone) {
-        this.clusterKey = settings.string(Setting.ENCRYPT);
+        String encrypt = settings.string(Setting.ENCRYPT);
+        this.clusterKey = OwnKey.isOwn(encrypt) ? "" : encrypt;
         this.file = settings.path(Setting.DATA_DIR).map(data -> data.resolve(FILE));
         this.alone = alone;
     }
@@ -77,7 +79,7 @@ final class SealingKeys {
         }
         if (file.isEmpty() || !alone.getAsBoolean()) {
             throw new CannotOpenException(
-                    "the servers have no common key for secrets: set the same encrypt on all of them,"
+                    "the servers have no common key for secrets: set encrypt on all of them to one new key from dkron keygen,"
                             + " or put the same file " + FILE
                             + " into their data directories, made by: openssl rand -base64 32");
         }

@@ -3,6 +3,7 @@ package io.dkron.server.secret;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dkron.agent.config.OwnKey;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.secret.Secret;
@@ -63,6 +64,17 @@ class SecretBoxTest {
         assertThat(box("", false).open(secret("db", sealed))).isEqualTo("hunter22");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data.resolve("secrets.key"))))
                 .isEqualTo("rw-------");
+    }
+
+    @Test
+    void theKeyThatAServerMadeForItsPortsNeverSeals() throws Exception {
+        String own = OwnKey.create(data);
+        assertThatThrownBy(() -> box(own, false).seal("db", "hunter22")).hasMessageContaining("secrets.key");
+        SecretBox.Sealed before = box("", true).seal("db", "hunter22");
+        assertThat(box(own, false).open(secret("db", before))).isEqualTo("hunter22");
+        SecretBox.Sealed after = box(own, false).seal("db", "hunter23");
+        Files.delete(data.resolve(OwnKey.FILE));
+        assertThat(box("", true).open(secret("db", after))).isEqualTo("hunter23");
     }
 
     @Test

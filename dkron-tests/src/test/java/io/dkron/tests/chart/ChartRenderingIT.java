@@ -75,6 +75,7 @@ class ChartRenderingIT {
             agent: {kind: Job}                                    | kind
             agent: {envFrom: [settings]}                          | envFrom
             service: {type: ExternalName}                         | type
+            service: {type: NodePort}                             | --set service.allowPlainHttp=true
             ingress: {enabled: true}                              | ingress.host is required
             serviceMonitor: {enabled: true}                       | dkron token add
             kubernetes: {namespaces: ["default:team=a"]}          | would expose the cluster key
@@ -155,7 +156,7 @@ class ChartRenderingIT {
     @Test
     void onlyTheServiceOfTheApiGetsTheTypeAndAnnotations() {
         Manifests manifests = CURRENT.render(
-                "{service: {type: LoadBalancer, annotations: {internal: true}}, agent: {kind: StatefulSet}}");
+                "{service: {type: LoadBalancer, allowPlainHttp: true, annotations: {internal: true}}, agent: {kind: StatefulSet}}");
 
         assertThat(manifests.ofKind("Service"))
                 .filteredOn(service -> service.path("spec").has("type"))

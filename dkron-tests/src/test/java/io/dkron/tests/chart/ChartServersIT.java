@@ -146,9 +146,11 @@ class ChartServersIT {
             JsonNode source = variable.path("valueFrom");
             variables.put(
                     variable.path("name").asText(),
-                    source.has("fieldRef")
-                            ? pod.address()
-                            : SECRET.get(source.at("/secretKeyRef/key").asText()));
+                    source.isMissingNode()
+                            ? variable.path("value").asText()
+                            : source.has("fieldRef")
+                                    ? pod.address()
+                                    : SECRET.get(source.at("/secretKeyRef/key").asText()));
         }
         List<String> arguments = manifests.arguments("server").stream()
                 .map(argument -> argument.replace("$(POD_IP)", pod.address()).replace("=/run/", "=" + folder + "/"))

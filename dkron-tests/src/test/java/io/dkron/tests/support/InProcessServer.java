@@ -61,6 +61,11 @@ public final class InProcessServer implements AutoCloseable {
                 () -> "not ready because of " + server.cluster().readiness().reasons() + fatal);
     }
 
+    /** Why the server would have ended its process. */
+    public List<String> fatalErrors() {
+        return List.copyOf(fatal);
+    }
+
     /** The server, once it is ready and has applied what the cluster has committed. */
     public Server ready() {
         await("the server to be ready")

@@ -95,7 +95,8 @@ public final class Node extends NodeProcess {
         command.addAll(List.of(more));
         String flags =
                 System.getenv().getOrDefault("DKRON_JAVA_OPTS", "") + " -Ddkron.noop-executor=true"; // for benchmarks
-        run(command, Map.of("DKRON_JAVA_OPTS", flags));
+        // Most clusters of the tests have no key. A variable, since an older release would refuse the flag.
+        run(command, Map.of("DKRON_JAVA_OPTS", flags, "DKRON_TRUSTED_NETWORK", "true"));
         return this;
     }
 

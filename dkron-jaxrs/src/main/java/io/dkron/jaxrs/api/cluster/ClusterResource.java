@@ -1,11 +1,11 @@
 package io.dkron.jaxrs.api.cluster;
 
+import io.dkron.agent.config.OwnKey;
 import io.dkron.core.access.Role;
 import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberJson;
 import io.dkron.core.cluster.MemberStatus;
-import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.execution.Execution;
@@ -243,9 +243,7 @@ public class ClusterResource {
         // Dkron shows the figures of its gossip library here. Ours has no such queues and clocks.
         json.name("serf").startObject();
         json.text("coordinate_resets", "0")
-                .text(
-                        "encrypted",
-                        Boolean.toString(!settings.string(Setting.ENCRYPT).isEmpty()))
+                .text("encrypted", Boolean.toString(!OwnKey.orEncrypt(settings).isEmpty()))
                 .text("event_queue", "0")
                 .text("event_time", "1")
                 .text("failed", Integer.toString(cluster.count(MemberStatus.FAILED)))
