@@ -13,6 +13,7 @@ export class LogModel {
     #styles = [NO_STYLE]; // style at the start of each line
     #lines = []; // complete lines
     #reasonFirst;
+    #decoder = new TextDecoder('utf-8', { ignoreBOM: true }); // holds a character that is split between two pieces
     /** The reason of a failure, a line before the output without a number; null if there is none. */
     reason = null;
     /** Bytes missing at the start. */
@@ -25,32 +26,29 @@ export class LogModel {
         this.#reasonFirst = reasonFirst;
     }
 
-    /** Adds text that starts at this offset; returns whether any of it was new. */
-    append(offset, text) {
+    /**
+     * Adds output that starts at this offset; returns whether any of it was new.
+     * @param {number} offset
+     * @param {string|Uint8Array} piece bytes if it is not valid UTF-8, since its text would then have another length
+     */
+    append(offset, piece) {
         if (this.end === null) {
             this.missing = offset;
             this.end = offset;
         }
         if (offset > this.end) {
-            this.#take(`\n[\u2026 ${offset - this.end} bytes \u2026]\n`);
+            this.#take(`${this.#decoder.decode()}\n[\u2026 ${offset - this.end} bytes \u2026]\n`);
             this.end = offset;
         }
-        const fresh = this.#after(offset, text);
-        if (fresh === '') {
-            return false;
-        }
-        this.#take(fresh);
-        return true;
+        const fresh = (typeof piece === 'string' ? bytes.encode(piece) : piece).subarray(this.end - offset);
+        this.end += fresh.length;
+        this.#take(this.#decoder.decode(fresh, { stream: true }));
+        return fresh.length > 0;
     }
 
-    #after(offset, text) {
-        const raw = bytes.encode(text);
-        const known = this.end - offset;
-        if (known >= raw.length) {
-            return '';
-        }
-        this.end = offset + raw.length;
-        return known === 0 ? text : new TextDecoder().decode(raw.subarray(known));
+    /** Called at the end of the output, which may be within a character. */
+    finish() {
+        this.#take(this.#decoder.decode());
     }
 
     #take(text) {

@@ -180,6 +180,7 @@ export class LogView {
             }
         } else if (event.type === 'end') {
             this.#ended = true;
+            this.#model.finish();
             this.#draw();
             const execution = event.data ? parseJson(event.data) : null;
             this.#uncaptured = execution?.details?.logs_captured === 'false';
@@ -263,6 +264,5 @@ export class LogView {
 }
 
 function decoded(base64) {
-    const raw = Uint8Array.from(atob(base64 ?? ''), (char) => char.charCodeAt(0));
-    return new TextDecoder().decode(raw);
+    return Uint8Array.from(atob(base64 ?? ''), (char) => char.charCodeAt(0));
 }
