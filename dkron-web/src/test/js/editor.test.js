@@ -86,8 +86,23 @@ test('a job that cannot be saved yet shows its firings all the same', async (t) 
     const result = await new Promise((resolve) => { new Check(() => ({ schedule: '@hourly', tags: { role: 'web:2' } }), resolve).soon(); });
     assert.deepEqual(result, { faults: [{ field: 'name', message: 'name cannot be empty' }], warnings: [], schedule, failure: null, refusal: '', targets: { names: ['n1', 'n2', 'n3'], run: 2 } });
     assert.deepEqual(asked, ['/v1/jobs/validate {"schedule":"@hourly","tags":{"role":"web:2"}}', '/v1/members/match {"role":"web:2"}',
-        '/v1/jobs/validate {"schedule":"@hourly","timezone":null,"starts_at":null,"expires_at":null,"name":"preview","tags":{"role":"web:2"}}']);
+        '/v1/jobs/validate {"schedule":"@hourly","name":"preview","tags":{"role":"web:2"}}']);
 });
+
+for (const [kind, extra] of [['is disabled', { disabled: true }], ['has a fault elsewhere', { retries: -1 }]]) {
+    test(`the preview of a job that ${kind} follows its calendars`, async (t) => {
+        const days = { exclude: ['holidays'], only: ['trading'], on_excluded: 'after', every_weeks: 2 };
+        server(t, (url, { exclude, only, on_excluded, every_weeks, disabled, retries }) => {
+            if (url.startsWith('/v1/members')) {
+                return { data: [] };
+            }
+            return retries < 0 ? { status: 400, data: { errors: [{ field: 'retries', message: 'no' }] } }
+                : { data: { warnings: [], schedule: disabled ? null : { exclude, only, on_excluded, every_weeks } } };
+        });
+        const result = await new Promise((resolve) => { new Check(() => ({ name: 'a', schedule: '@daily', ...days, ...extra }), resolve).soon(); });
+        assert.deepEqual(result.schedule, days);
+    });
+}
 
 test('a refusal that names no field is told as such, not as a failed check', async (t) => {
     server(t, (url) => (url.startsWith('/v1/members') ? { data: [] } : { status: 403, data: { detail: 'not your secret' } }));

@@ -2,12 +2,13 @@
 
 import { ApiError, request } from './api.js';
 import { chosen, mapOf, runsOnAllNodes } from './definition.js';
+import { jobFields } from './job-fields.js';
 
 const PAUSE = 200;
 const AGAIN = 2000;
 const FIRINGS = 6;
 const REFUSALS = [400, 403, 404, 409, 413, 422];
-const SCHEDULE_FIELDS = ['schedule', 'timezone', 'starts_at', 'expires_at'];
+const SCHEDULE_GROUPS = ['schedule', 'calendars'];
 
 /** The faults {field, message} in an ApiError; empty if the error is not about the job. */
 export function faultsOf(failure) {
@@ -88,7 +89,7 @@ export class Check {
         try {
             const { data } = await this.#post(`/v1/jobs/validate?count=${FIRINGS}${this.#isNew() ? '&safe_values' : ''}`, job, signal);
             const warnings = data.field_warnings ?? data.warnings.map((message) => ({ field: '', message })); // an older server names no fields
-            return { ...clean, warnings, schedule: job.disabled ? await this.#schedule(job, [], signal) : data.schedule };
+            return { ...clean, warnings, schedule: job.disabled ? await this.#preview({ ...job, disabled: false }, signal) : data.schedule };
         } catch (failure) {
             if (!(failure instanceof ApiError)) {
                 throw failure;
@@ -103,15 +104,19 @@ export class Check {
 
     /** The upcoming runs of a job with faults, if its schedule is valid. */
     async #schedule(job, faults, signal) {
-        const wrong = new Set(faults.map(({ field }) => field));
-        if (SCHEDULE_FIELDS.some((field) => wrong.has(field))) {
+        const wrong = new Set(faults.map(({ field }) => field.split(/[.[]/)[0]));
+        const fields = jobFields().fields.filter(({ group }) => SCHEDULE_GROUPS.includes(group)).map(({ name }) => name);
+        if (fields.some((field) => wrong.has(field))) {
             return null;
         }
-        const only = Object.fromEntries(SCHEDULE_FIELDS.map((field) => [field, job[field] ?? null]));
-        const tags = [...wrong].some((field) => field.startsWith('tags')) ? undefined : job.tags; // a grant may demand them
+        const only = Object.fromEntries(fields.map((field) => [field, job[field]]));
+        const tags = wrong.has('tags') ? undefined : job.tags; // a grant may demand them
+        return this.#preview({ ...only, name: wrong.has('name') ? 'preview' : job.name, tags }, signal);
+    }
+
+    async #preview(job, signal) {
         try {
-            const { data } = await this.#post(`/v1/jobs/validate?count=${FIRINGS}`, { ...only, name: wrong.has('name') ? 'preview' : job.name, tags }, signal);
-            return data.schedule;
+            return (await this.#post(`/v1/jobs/validate?count=${FIRINGS}`, job, signal)).data.schedule;
         } catch (failure) {
             if (!(failure instanceof ApiError)) {
                 throw failure;
