@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-    chosen, definitionOf, differences, environmentRows, environmentText, headerRows, headerText, joinTag, mapFrom, merged, numberOf, partTag,
-    placeOf, readText, rowFaults, sameJob, textOf, utcField, utcTime, warningsIn, withoutSecrets,
+    chosen, definitionOf, environmentRows, environmentText, headerRows, headerText, joinTag, mapFrom, numberOf, partTag,
+    placeOf, readText, rowFaults, sameJob, textOf, utcField, utcTime, warningsIn,
 } from '../../main/webapp/assets/js/definition.js';
 import { masked } from '../../main/webapp/assets/js/installed.js';
 import { useSampleJobFields } from './support.js';
@@ -41,15 +41,6 @@ test('the order of keys means nothing, but of processors', () => {
     assert.equal(sameJob(JOB, { ...JOB, wat: 1 }), false);
 });
 
-test('of two people each keeps what only they changed; of what both did, mine stays', () => {
-    const before = { name: 'a', schedule: '@hourly', owner: 'x', retries: 1, timezone: 'UTC' };
-    const theirs = { ...before, owner: 'they', retries: 2, timezone: '' };
-    const mine = { ...before, schedule: '@daily', retries: 3 };
-    assert.deepEqual(differences(before, theirs, mine).map(({ field, by }) => `${field} ${by}`),
-        ['timezone theirs', 'schedule mine', 'owner theirs', 'retries both']);
-    assert.deepEqual(merged(before, theirs, mine), { name: 'a', schedule: '@daily', owner: 'they', retries: 3 });
-});
-
 test('what is no number stays for the server to refuse', () => {
     assert.deepEqual(['', ' 3 ', '-1', '1.5', 'x', '1e9'].map((text) => numberOf(text, 7)), [7, 3, -1, 1.5, 'x', '1e9']);
 });
@@ -85,13 +76,6 @@ test('environments and headers are rows where rows can hold them', () => {
     assert.equal(headerRows('{"a":1}'), null);
     assert.equal(headerRows('[3]'), null);
     assert.equal(headerRows('nonsense'), null);
-});
-
-test('what is kept in the browser holds no secret', () => {
-    const job = { name: 'a', executor: 'shell', executor_config: { command: 'x', env: 'K=V', db_password: '1' },
-        processors: { fluent: { host: 'h', sharedSecret: 's' } }, metadata: { team: 'a', api_key: 'k' } };
-    const kept = withoutSecrets(job, (owner, key) => owner === 'shell' && key === 'env');
-    assert.deepEqual(kept, { name: 'a', metadata: { team: 'a' }, executor: 'shell', executor_config: { command: 'x' }, processors: { fluent: { host: 'h' } } });
 });
 
 test('a fault stands at its field, or at the nearest around it', () => {

@@ -4,6 +4,7 @@ import { ApiError, get, request } from './api.js';
 import { jobApi } from './address.js';
 import { confirmAction, confirmDelete } from './dialog.js';
 import { bdi, el } from './dom.js';
+import { onlyIf, versionOf } from './job-version.js';
 import { note } from './news.js';
 import { say, sayCount } from './words.js';
 import { icon } from './icons.js';
@@ -62,24 +63,39 @@ export async function runJob(job, button, initial) {
     return done?.response.headers.get('Dkron-Execution-Group') ?? null;
 }
 
-/** Enables or disables a job. Resolves to the changed job, or to null if that failed. */
-export async function toggleJob(name, button) {
-    const done = await doing(button, 'toggle.failed', name, () => request(jobApi(name, 'toggle'), { method: 'POST' }));
-    return done?.data ?? null;
+/**
+ * Disables or enables a job, whatever its state is by now. Resolves to whether that succeeded. Only the bulk route states
+ * the wanted state with the role run; the job's own route toggles.
+ */
+export async function setDisabled(name, disabled, button) {
+    const body = JSON.stringify({ action: disabled ? 'disable' : 'enable', names: [name] });
+    const done = await doing(button, 'toggle.failed', name, async () => {
+        const { data: [result] } = await request('/v1/jobs/bulk', { method: 'POST', body, headers: { 'Content-Type': 'application/json' } });
+        if (result.status >= 300) {
+            throw new ApiError(result.status, result, null);
+        }
+    });
+    return done !== null;
 }
 
 /**
  * Deletes a job after its name was typed as confirmation; resolves to whether it was deleted. If it has dependents, the
- * dialog lists them and offers to delete them too, since the server refuses to delete it alone.
+ * dialog lists them and offers to delete them too, since the server refuses to delete it alone. It asks again if others
+ * have come meanwhile.
  */
 export async function deleteJob(name, button) {
-    const after = await followersOf(name);
-    const answer = await confirmDelete(name, after);
+    const [found, listed] = await Promise.all([doing(button, 'delete.failed', name, () => request(jobApi(name))), followersOf(name)]);
+    const answer = found && await confirmDelete(name, listed);
     if (!answer) {
         return false;
     }
-    const url = answer.cascade ? `${jobApi(name)}?cascade=true` : jobApi(name);
-    const done = await doing(button, 'delete.failed', name, () => request(url, { method: 'DELETE' }));
+    const followers = answer.cascade ? await followersOf(name) : [];
+    if (followers.some((follower) => !listed.includes(follower))) {
+        note('failed', about('delete.moreFollowers', name));
+        return deleteJob(name, button);
+    }
+    const url = followers.length > 0 ? `${jobApi(name)}?cascade=true` : jobApi(name);
+    const done = await doing(button, 'delete.failed', name, () => request(url, { method: 'DELETE', headers: onlyIf(versionOf(found.response)) }));
     return done !== null;
 }
 
@@ -125,11 +141,14 @@ export async function cancelRuns(name, { running, queued, backfills, situation }
     }
 }
 
-/** A button with an icon and words; if compact, the words are only its label. */
+/**
+ * A button with an icon and words; if compact, the words are only its label. It ignores the second click of a double
+ * click, by which time it may say the opposite.
+ */
 export function actionButton(iconName, words, click, compact) {
     const button = el('button', {
         type: 'button', class: compact ? 'icon-button' : 'button', title: compact ? words : '',
-        'aria-label': compact ? words : null, on: { click: () => click(button) },
+        'aria-label': compact ? words : null, on: { click: (event) => event.detail <= 1 && click(button) },
     }, icon(iconName), compact ? null : el('span', {}, words));
     return needsLeader(button, iconName === 'trash' ? 'edit' : 'run');
 }

@@ -3,13 +3,15 @@
 import { alertPage } from './address.js';
 import { acknowledge, isSeen } from './alert-banner.js';
 import { request } from './api.js';
-import { needsLeader } from './cluster.js';
+import { cluster, needsLeader } from './cluster.js';
 import { bdi, el, setNodes, setText, timeNode } from './dom.js';
+import { doubtAbout } from './doubt.js';
 import { icon } from './icons.js';
 import { ListPage, emptyState, queryOf } from './list-page.js';
 import { table } from './panels.js';
 import { settleButton } from './settle.js';
 import { statusWord } from './status.js';
+import { live } from './stream.js';
 import { eachSecond } from './ticker.js';
 import { instant, stamp, wholeSpan } from './time.js';
 import { say, sayCount } from './words.js';
@@ -85,6 +87,7 @@ class AlertsPage extends ListPage {
     /** @type {Map<string, HTMLElement>} rows by their content, so that an update leaves the others and their focus alone */
     #rows = new Map();
     #states = '';
+    #loaded = false;
     #tbody = el('tbody', { role: 'rowgroup' });
     #listing = el('div', { class: 'panel listing' }, table('alert-list', say('alerts.title'), COLUMNS, 'alerts.column', this.#tbody));
     #allClear = el('p', { class: 'all-clear' }, icon('success'), say('alerts.none'));
@@ -96,6 +99,8 @@ class AlertsPage extends ListPage {
         this.startList('alerts', ['q', 'job', 'state', 'kind'], [
             this.searchField('q', say('alerts.search')), this.choice('state', 'alerts.state', STATES), this.choice('kind', 'alerts.kind', KINDS), this.#jobFilter]);
         eachSecond((/** @type {number} */ now) => this.#tick(now));
+        document.addEventListener('dk-cluster', () => this.#loaded && this.#showBody());
+        live.addEventListener('state', () => this.#loaded && this.#showBody());
     }
 
     filterChanged() {
@@ -116,6 +121,13 @@ class AlertsPage extends ListPage {
         }
     }
 
+    /** @param {{status: number, message: string}} failure */
+    gone(failure) {
+        const replaced = super.gone(failure);
+        this.#loaded &&= !replaced;
+        return replaced;
+    }
+
     /** @param {{data: Alert[], response: Response}} answer */
     show({ data, response: { headers } }) {
         if (!this.showList(Number(headers.get('X-Total-Count')))) {
@@ -126,13 +138,21 @@ class AlertsPage extends ListPage {
         const waiting = this.#waiting().length;
         this.#acknowledgeAll.hidden = waiting < 2;
         setText(this.#acknowledgeAll, sayCount('alerts.acknowledge.many', waiting));
-        if (data.length === 0) {
-            this.body.replaceChildren(this.filtered ? emptyState(say('alerts.noMatch'), say('alerts.kept')) : emptyState(say('alerts.none'), say('alerts.about')));
+        this.#loaded = true;
+        this.#showRows();
+        this.#showBody();
+    }
+
+    #showBody() {
+        const doubt = doubtAbout({ leader: cluster.leader, connection: live.state.kind });
+        if (this.#alerts.length === 0) {
+            this.body.replaceChildren(this.filtered ? emptyState(say('alerts.noMatch'), say('alerts.kept'))
+                : emptyState(say(doubt ? 'alerts.unknown' : 'alerts.none'), say(doubt || 'alerts.about')));
             return;
         }
-        this.#showRows();
-        const allClear = !this.filtered && this.pageNumber === 1 && stateOf(data[0]) === 'closed';
-        setNodes(this.body, allClear ? [this.#allClear, this.#listing] : [this.#listing]);
+        const allClear = !this.filtered && this.pageNumber === 1 && stateOf(this.#alerts[0]) === 'closed';
+        const summary = doubt ? [el('p', { class: 'strong' }, say(doubt))] : allClear ? [this.#allClear] : [];
+        setNodes(this.body, [...summary, this.#listing]);
     }
 
     #showRows() {

@@ -1,6 +1,5 @@
-// Job definitions as in the API: defaults, differences, and the fields that contain lists as text.
+// Job definitions as in the API: defaults, equality, and the fields that contain lists as text.
 
-import { SECRET_BY_NAME } from './installed.js';
 import { jobField, jobFields } from './job-fields.js';
 
 const ALWAYS = ['name', 'schedule', 'executor'];
@@ -52,7 +51,8 @@ function canonical(field, value) {
     return JSON.stringify(Object.keys(value).sort().map((key) => [key, canonical('', value[key])]));
 }
 
-function same(field, a, b) {
+/** Whether two values of a field mean the same. The field is '' for values within a map. */
+export function sameValue(field, a, b) {
     return (unset(field, a) && unset(field, b)) || canonical(field, a) === canonical(field, b);
 }
 
@@ -66,25 +66,7 @@ export function changedFields(a, b) {
     const mine = definitionOf(a);
     const other = definitionOf(b);
     const fields = new Set([...fieldNames(), ...Object.keys(mine), ...Object.keys(other)]);
-    return [...fields].filter((field) => !same(field, mine[field], other[field]));
-}
-
-/**
- * Compares two versions of a job: a row {field, before, theirs, mine, by} for each field that differs. by says who
- * changed it: mine, theirs or both.
- */
-export function differences(before, theirs, mine) {
-    return changedFields(theirs, mine).map((field) => {
-        const [b, t, m] = [before, theirs, mine].map((job) => job[field]);
-        const by = same(field, b, t) ? 'mine' : same(field, b, m) ? 'theirs' : 'both';
-        return { field, before: b, theirs: t, mine: m, by };
-    });
-}
-
-/** My version, with their values for the fields that I did not change. */
-export function merged(before, theirs, mine) {
-    const taken = differences(before, theirs, mine).filter(({ by }) => by === 'theirs');
-    return definitionOf({ ...mine, ...Object.fromEntries(taken.map(({ field, theirs: value }) => [field, value])) });
+    return [...fields].filter((field) => !sameValue(field, mine[field], other[field]));
 }
 
 /** Parses a definition: {job}, or {fault: {text, line}}. The line is null if the text is JSON, but not an object. */
@@ -219,18 +201,6 @@ export function headerRows(text) {
 export function headerText(rows) {
     const full = rows.filter(([key, value]) => key !== '' || value !== '');
     return full.length === 0 ? '' : JSON.stringify(full.map(([key, value]) => `${key}: ${value}`));
-}
-
-/**
- * The job without secrets, to be stored in the browser. Removes settings that are declared secret or have a name that
- * suggests it.
- */
-export function withoutSecrets(job, secretKeys) {
-    const open = (owner, config) => Object.fromEntries(Object.entries(mapOf(config))
-        .filter(([key]) => !SECRET_BY_NAME.test(key) && !secretKeys(owner, key)));
-    const processors = Object.entries(mapOf(job.processors)).map(([name, config]) => [name, open(name, config)]);
-    return definitionOf({ ...job, executor_config: open(job.executor, job.executor_config), processors: Object.fromEntries(processors),
-        metadata: Object.fromEntries(Object.entries(mapOf(job.metadata)).filter(([key]) => !SECRET_BY_NAME.test(key))) });
 }
 
 /** The place that shows the faults of a field: its own, or that of its nearest parent; null if there is none. */

@@ -56,10 +56,10 @@ export function confirmDelete(name, after = []) {
 
 /**
  * Asks for confirmation. Resolves to whether the user agrees.
- * @param {{title: unknown, effect: unknown, go: string, look?: string, send?: () => Promise<boolean>}} ask go and look are
+ * @param {{title: unknown, effect: unknown, go: string, look?: string, broad?: boolean, send?: () => Promise<boolean>}} ask go and look are
  *     the words and the class of the button. With send(), the dialog stays open until that resolves to true
  */
-export function confirmAction({ title, effect, go, look = 'danger', send }) {
+export function confirmAction({ title, effect, go, look = 'danger', broad = false, send }) {
     return new Promise((resolve) => {
         let answer = false;
         let sending = Promise.resolve();
@@ -83,7 +83,7 @@ export function confirmAction({ title, effect, go, look = 'danger', send }) {
             el('div', { class: 'dialog-actions' },
                 el('button', { type: 'button', class: 'button', prop: { autofocus: true }, on: { click: () => dialog.close() } }, say('action.back')),
                 button));
-        const dialog = openDialog(title, form);
+        const dialog = openDialog(title, form, broad ? 'broad' : '');
         dialog.addEventListener('close', () => resolve(sending.then(() => answer))); // closing does not take a request back
     });
 }

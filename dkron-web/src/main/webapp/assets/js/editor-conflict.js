@@ -1,42 +1,38 @@
 // Dialogs about conflicting and unsaved changes.
 
-import { differences } from './definition.js';
 import { openDialog } from './dialog.js';
-import { bdi, el } from './dom.js';
-import { jobField } from './job-fields.js';
+import { el } from './dom.js';
+import { differences, isConflict, merged } from './job-merge.js';
+import { versionsTable } from './versions-table.js';
 import { say } from './words.js';
 
-const LONGEST = 400;
-
-function shown(value) {
-    if (value === undefined || value === null || value === '') {
-        return el('span', { class: 'muted' }, say('editor.conflict.unset'));
-    }
-    const text = typeof value === 'string' ? value : JSON.stringify(value, null, 1);
-    return bdi(text.length > LONGEST ? `${text.slice(0, LONGEST)} \u2026` : text, { class: 'mono' });
-}
-
-/** Shows both versions side by side. Resolves to theirs, mine, both (merged), or null to continue editing. */
-export function askConflict(before, theirs, mine) {
+/**
+ * Shows what each side has changed, and lets the user decide each key that both changed. Resolves to the merged job, to
+ * theirs itself if the user drops their own changes, or to null to continue editing.
+ * @param recreated whether theirs is another job of the same name
+ */
+export function askConflict({ base, theirs, mine, recreated }, isSecret) {
     return new Promise((resolve) => {
         let answer = null;
-        const rows = differences(before, theirs, mine);
-        const decide = (choice, words, look) => el('button', { type: 'button', class: `button ${look}`, on: { click: () => {
-            answer = choice;
+        const rows = differences(base, theirs, mine);
+        const chosen = new Map();
+        const conflicts = rows.filter(isConflict).length;
+        const button = (words, look, result) => el('button', { type: 'button', class: `button ${look}`, on: { click: () => {
+            answer = result();
             dialog.close();
         } } }, say(words));
-        const table = el('div', { class: 'scrolls', tabindex: '0', role: 'region', 'aria-label': say('editor.conflict.title') },
-            el('table', { class: 'versions' },
-                el('thead', {}, el('tr', {}, ['field', 'theirs', 'mine'].map((name) => el('th', { scope: 'col' }, say(`editor.conflict.${name}`))))),
-                el('tbody', {}, rows.map(({ field, theirs: t, mine: m, by }) => el('tr', {},
-                    el('th', { scope: 'row' }, bdi(jobField(field)?.label ?? field), by === 'both' ? el('span', { class: 'chip is-waiting' }, say('editor.conflict.both')) : null),
-                    el('td', { class: by === 'mine' ? '' : 'changed' }, shown(t)), el('td', { class: by === 'theirs' ? '' : 'changed' }, shown(m)))))));
-        const dialog = openDialog(say('editor.conflict.title'), [
-            el('p', { class: 'dialog-text' }, say(rows.length === 0 ? 'editor.conflict.same' : 'editor.conflict.what')), table,
-            el('div', { class: 'dialog-actions padded' },
-                decide(null, 'editor.conflict.think', ''), decide('theirs', 'editor.conflict.load', ''),
-                rows.some(({ by }) => by === 'theirs') ? decide('both', 'editor.conflict.merge', '') : null,
-                decide('mine', 'editor.conflict.save', 'primary')),
+        const merge = button('editor.conflict.merge', 'primary', () => merged(base, theirs, mine, (path) => chosen.get(JSON.stringify(path))));
+        merge.disabled = conflicts > 0;
+        const choice = ({ path }, side) => el('label', { class: 'choice' }, el('input', { type: 'radio', name: JSON.stringify(path), on: { change: () => {
+            chosen.set(JSON.stringify(path), side);
+            merge.disabled = chosen.size < conflicts;
+        } } }), el('span', {}, say(`editor.conflict.keep.${side}`)));
+        const title = say(recreated ? 'editor.conflict.recreated' : 'editor.conflict.title');
+        const heads = { theirs: say('editor.conflict.theirs'), mine: say('editor.conflict.mine') };
+        const dialog = openDialog(title, [
+            el('p', { class: 'dialog-text' }, say(rows.length === 0 ? 'editor.conflict.same' : conflicts > 0 ? 'editor.conflict.choose' : 'editor.conflict.what')),
+            versionsTable(rows, { title, heads, executors: [theirs.executor, mine.executor], isSecret, choice }),
+            el('div', { class: 'dialog-actions padded' }, button('editor.conflict.think', '', () => null), button('editor.conflict.load', '', () => theirs), merge),
         ], 'broad');
         dialog.addEventListener('close', () => resolve(answer));
     });

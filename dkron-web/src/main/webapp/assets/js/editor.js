@@ -5,22 +5,25 @@ import { editPage, jobApi, jobPage, readPath } from './address.js';
 import { about } from './actions.js';
 import { quarantineOf } from './alert-banner.js';
 import { ApiError, request } from './api.js';
-import { definitionOf, isMap, mapOf, merged, readText, runsOnAllNodes, sameJob, textOf, warningsIn, withoutSecrets } from './definition.js';
+import { readText, runsOnAllNodes, sameJob, textOf, warningsIn } from './definition.js';
 import { needsLeader } from './cluster.js';
 import { bdi, el, setChildren, setText } from './dom.js';
 import { Check, faultsOf } from './editor-check.js';
-import { askConflict, askLeave } from './editor-conflict.js';
+import { askLeave } from './editor-conflict.js';
 import { Draft } from './editor-draft.js';
 import { Form, unfold } from './editor-form.js';
 import { covers, editGrants, grantFaults, limitsText, prefilled } from './editor-grants.js';
+import { OpenedJob } from './editor-opened.js';
+import { DraftStorage } from './editor-storage.js';
 import { icon } from './icons.js';
 import { installed, secretKeysOf } from './installed.js';
 import { jobFields, loadJobFields } from './job-fields.js';
+import { versionOf } from './job-version.js';
 import { announce, note } from './news.js';
 import { Page } from './page.js';
 import { navigate, prefixed } from './prefix.js';
 import { plain } from './text.js';
-import { clock, viewerZone } from './time.js';
+import { viewerZone } from './time.js';
 import { say, sayCount } from './words.js';
 
 const KEEP_PAUSE = 400;
@@ -42,7 +45,6 @@ class Editor extends Page {
     #taken = new Set(); // names of other jobs, learned from refused saves, since the check does not report them
     #insists = false; // after a refused save, all faults are shown
     #message = ''; // why the last save failed, if not because of the job
-    #asking = false;
     #keeping = null;
 
     prepare() {
@@ -74,7 +76,7 @@ class Editor extends Page {
             this.draft ? [] : installed('/v1/executors', signal), this.draft ? [] : installed('/v1/processors', signal),
             loadJobFields(signal),
         ]);
-        return { job: found?.data ?? null, etag: found?.response.headers.get('ETag') ?? null, executors, processors };
+        return { job: found?.data ?? null, version: found && versionOf(found.response), executors, processors };
     }
 
     gone(failure) {
@@ -82,7 +84,9 @@ class Editor extends Page {
             return false;
         }
         if (this.draft) {
-            this.#goneMeanwhile();
+            if (this.name !== null) { // otherwise only the original of a copy is gone
+                this.#goneMeanwhile();
+            }
         } else {
             this.body.replaceChildren();
             this.body.before(el('div', { class: 'page-error gone-note', role: 'alert' }, el('p', { class: 'strong' }, say('job.unknown')),
@@ -91,26 +95,33 @@ class Editor extends Page {
         return true;
     }
 
-    show({ job, etag, executors, processors }) {
+    show({ job, version, executors, processors }) {
         if (this.draft) {
-            this.#readAgain(job, etag);
+            if (this.name !== null && !this.#saving && job !== null) {
+                this.opened.found(job, version);
+            }
             return;
         }
         const blank = prefilled(editGrants(account), { ...NEW_JOB, ...jobFields().initial });
         const start = job === null ? blank : this.copied === null ? job : prefilled(editGrants(account), copyOf(job));
-        this.before = this.name === null ? blank : definitionOf(job);
-        this.etag = this.name === null ? null : etag;
         if (job?.executor === 'worker' && job.executor_config?.app) { // no node has it, so the server does not list it
             const keys = ['app', 'method'].map((name) => ({ name, required: true, secret: false, text: say(`apps.editor.${name}`) }));
             executors.push({ name: 'worker', members: [], keys });
         }
         this.isSecret = secretKeysOf([...executors, ...processors]);
+        this.storage = new DraftStorage(sessionStorage, () => `dkron.draft.${location.pathname}${location.search}`, this.isSecret);
         this.draft = new Draft(start, this.name === null);
+        this.start = this.draft.job;
+        this.opened = new OpenedJob(this.name === null ? blank : this.start, this.name === null ? null : version, { draft: this.draft, isSecret: this.isSecret,
+            hasBrokenJson: () => this.fault !== null, readable: () => this.#readable(), readAgain: () => this.reloadSoon(0) });
         this.form = new Form({ draft: this.draft, executors, processors, dependents: (this.name !== null && job.dependent_jobs) || [] }, () => this.#draw());
         this.check = new Check(() => this.draft.job, (result) => this.#checked(result), executors, () => this.draft.isNew);
         this.#build();
         this.draft.addEventListener('change', (event) => this.#changed(event.detail));
-        this.#offerKept();
+        const kept = this.storage.read(this.start);
+        if (kept !== null) {
+            this.opened.offer(kept);
+        }
         this.#draw();
         this.check.soon();
         document.addEventListener('dk-account', () => this.#draw());
@@ -123,7 +134,7 @@ class Editor extends Page {
 
     events(list) {
         const mine = list.filter(({ type, data }) => this.name !== null && (type === 'job' || type === 'job-deleted') && data?.name === this.name);
-        if (mine.some(({ type, data }) => type === 'job-deleted' || `"${data.revision}"` !== this.etag) && !this.#saving) {
+        if (mine.some(({ type, data }) => type === 'job-deleted' || this.opened.deleted || `"${data.revision}"` !== this.opened.version.etag) && !this.#saving) {
             this.reload();
         }
         if (list.some(({ type }) => type === 'member')) {
@@ -138,7 +149,7 @@ class Editor extends Page {
     }
 
     #dirty() {
-        return this.draft !== undefined && (this.fault !== null || !sameJob(this.before, this.draft.job));
+        return this.draft !== undefined && (this.opened.deleted || this.opened.edited);
     }
 
     // ------------------------------------------------------------------ what is on screen
@@ -149,7 +160,6 @@ class Editor extends Page {
         this.querySelector('.page-head').append(this.unsaved, el('div', { class: 'views', role: 'group', 'aria-label': say('editor.view') }, this.tabs));
         this.summary = el('div', { class: 'summary', tabindex: '-1', hidden: true });
         this.doubts = el('div', { class: 'doubts', role: 'status' });
-        this.news = el('div', { class: 'editor-news' });
         this.text = el('textarea', { id: 'job-json', class: 'mono', spellcheck: 'false', autocomplete: 'off', 'aria-describedby': 'json-fault json-help', on: { input: () => this.#typedJson() } });
         this.textFault = el('p', { class: 'fault', id: 'json-fault', role: 'status' });
         this.json = el('section', { class: 'panel editor-json', hidden: true, 'aria-labelledby': 'g-json' },
@@ -165,7 +175,7 @@ class Editor extends Page {
         this.runButton = run;
         const cancel = el('a', { class: 'button', href: this.name === null ? '/ui/jobs' : jobPage(this.name) }, say('action.cancel'));
         this.body.classList.add('editor');
-        this.body.append(this.news, this.limits, this.summary, this.form.node, this.json, this.doubts, el('div', { class: 'editor-bar' }, this.state, cancel, run, save));
+        this.body.append(this.opened.node, this.limits, this.summary, this.form.node, this.json, this.doubts, el('div', { class: 'editor-bar' }, this.state, cancel, run, save));
         this.#writeJson();
     }
 
@@ -271,12 +281,12 @@ class Editor extends Page {
 
     /** Whether no change of the draft would let the caller save it. */
     #readOnly() {
-        return !editGrants(account).some((grant) => this.etag === null || covers(grant, this.before));
+        return !editGrants(account).some((grant) => !this.opened.exists || covers(grant, this.opened.job));
     }
 
     /** Why the caller's grants do not allow this save; empty if they do. */
     #forbidden() {
-        return this.#readOnly() ? say(this.etag === null ? 'editor.grant.none' : 'editor.grant.readOnly') : plain(this.#grantFaults().map(({ message }) => message).join(' '));
+        return this.#readOnly() ? say(this.opened.exists ? 'editor.grant.readOnly' : 'editor.grant.none') : plain(this.#grantFaults().map(({ message }) => message).join(' '));
     }
 
     #draw() {
@@ -333,7 +343,7 @@ class Editor extends Page {
     /** A stored job may be running already, so that is asked first. One with parameters asks later, in #run. */
     async #saveAndRun() {
         const { confirmRun } = await import(`./run-confirmation.js`); // backticks: not preloaded
-        if (this.etag === null || this.draft.job.params || this.#forbidden() || (await confirmRun([{ ...this.draft.job, name: this.name }]))) {
+        if (!this.opened.exists || this.draft.job.params || this.#forbidden() || (await confirmRun([{ ...this.draft.job, name: this.name }]))) {
             await this.#save(true);
         }
     }
@@ -354,7 +364,7 @@ class Editor extends Page {
         let refusal = null;
         this.#busy(true);
         try {
-            if (this.etag !== null && !this.#dirty() && !quarantineOf(this.name)) { // only a real save lifts that
+            if (this.opened.exists && !this.#dirty() && !quarantineOf(this.name)) { // only a real save lifts that
                 await this.#stored(run);
             } else {
                 await this.#saved(await this.#send(), run);
@@ -381,13 +391,13 @@ class Editor extends Page {
 
     async #send() {
         const body = JSON.stringify(this.draft.job);
-        const url = this.etag === null ? `/v1/jobs${this.draft.isNew ? '?safe_values' : ''}` : jobApi(this.name);
-        const condition = this.etag === null ? { 'If-None-Match': '*' } : { 'If-Match': this.etag };
-        const text = `${url} ${this.etag} ${body}`;
+        const { exists, condition } = this.opened;
+        const url = exists ? jobApi(this.name) : `/v1/jobs${this.draft.isNew ? '?safe_values' : ''}`;
+        const text = JSON.stringify([url, condition, body]);
         if (this.#attempt.text !== text) {
             this.#attempt = { text, key: newKey() };
         }
-        const answer = await request(url, { method: this.etag === null ? 'POST' : 'PUT', body, headers: { ...condition, 'Content-Type': 'application/json', 'Idempotency-Key': this.#attempt.key } });
+        const answer = await request(url, { method: exists ? 'PUT' : 'POST', body, headers: { ...condition, 'Content-Type': 'application/json', 'Idempotency-Key': this.#attempt.key } });
         this.#attempt = { text: null, key: null };
         return answer;
     }
@@ -401,13 +411,11 @@ class Editor extends Page {
 
     async #saved({ data, response }, run) {
         const created = this.name === null;
-        this.before = definitionOf(data);
-        this.etag = response.headers.get('ETag');
         this.name = data.name;
         this.draft.isNew = false;
         this.#taken.delete(data.name);
         this.#insists = false;
-        this.draft.replace(data, 'server');
+        this.opened.adopt(data, versionOf(response));
         this.#forget();
         if (created) {
             history.replaceState(null, '', prefixed(editPage(this.name)));
@@ -493,7 +501,7 @@ class Editor extends Page {
         const name = this.draft.job.name;
         let answer;
         try {
-            answer = await request(jobApi(name));
+            answer = await request(`${jobApi(name)}?consistent`);
         } catch (failure) {
             if (failure instanceof ApiError && failure.status === 404) {
                 this.#goneMeanwhile();
@@ -507,85 +515,19 @@ class Editor extends Page {
         }
         if (sameJob(answer.data, this.draft.job)) {
             await this.#saved(answer, run);
-        } else if (this.etag === null) {
+        } else if (this.name === null) {
             this.#taken.add(name);
             this.#refuse([]);
+        } else if (!run && this.opened.tryMerge(answer.data, versionOf(answer.response))) { // nobody runs changes that they have not seen
+            await this.#save(false);
         } else {
-            await this.#conflict(definitionOf(answer.data), answer.response.headers.get('ETag'), run);
-        }
-    }
-
-    // ------------------------------------------------------------------ concurrent changes
-
-    #readAgain(job, etag) {
-        if (this.name === null || this.#saving) {
-            return;
-        }
-        const theirs = definitionOf(job);
-        if (etag === this.etag && sameJob(theirs, this.before)) { // a job that was created again can have the same ETag
-            return;
-        }
-        if (!this.#dirty() || sameJob(theirs, this.draft.job)) {
-            this.#take(theirs, etag);
-            if (!sameJob(theirs, this.before)) {
-                note('done', say('editor.reloaded'));
-            }
-            return;
-        }
-        if (sameJob(theirs, this.before)) {
-            this.etag = etag; // a new revision with the same definition
-            return;
-        }
-        this.#warn(say('editor.changedMeanwhile'), say('editor.compare'), () => this.#conflict(theirs, etag, false));
-    }
-
-    #take(theirs, etag) {
-        this.before = theirs;
-        this.etag = etag;
-        this.draft.replace(theirs, 'server');
-        this.#forget();
-    }
-
-    async #conflict(theirs, etag, run) {
-        if (this.#asking) {
-            return;
-        }
-        this.#asking = true;
-        const choice = await askConflict(this.before, theirs, this.draft.job);
-        this.#asking = false;
-        if (choice === null) {
-            this.#warn(say('editor.changedMeanwhile'), say('editor.compare'), () => this.#conflict(theirs, etag, run));
-            return;
-        }
-        this.#warn(null);
-        if (choice === 'theirs') {
-            this.#take(theirs, etag);
-            note('done', say('editor.reloaded'));
-            return;
-        }
-        const mine = choice === 'both' ? merged(this.before, theirs, this.draft.job) : this.draft.job;
-        this.before = theirs;
-        this.etag = etag;
-        this.draft.replace(mine, 'server');
-        if (choice === 'mine') {
-            await this.#save(run);
-        } else {
-            note('done', say('editor.merged'));
+            await this.opened.compare(answer.data, versionOf(answer.response));
         }
     }
 
     #goneMeanwhile() {
-        this.etag = null;
-        this.before = NEW_JOB;
-        this.#warn(say('editor.deletedMeanwhile'), null);
+        this.opened.foundDeleted();
         this.#draw();
-    }
-
-    #warn(text, words, act) {
-        this.news.querySelector('.banner')?.remove();
-        if (text !== null) {
-            this.news.prepend(el('div', { class: 'banner', role: 'alert' }, el('span', {}, text), words === null ? null : el('button', { type: 'button', class: 'button small', on: { click: act } }, words)));
-        }
     }
 
     // ------------------------------------------------------------------ leaving, and coming back
@@ -609,43 +551,17 @@ class Editor extends Page {
         navigate(address);
     }
 
-    get #place() {
-        return `dkron.draft.${location.pathname}${location.search}`;
-    }
-
-    /** Stores the draft in this tab, without secrets, for a reload or a lost connection. */
     #keep() {
         if (!this.#dirty() || this.#leaving) {
             this.#forget();
-            return;
-        }
-        const job = withoutSecrets(this.draft.job, this.isSecret);
-        try {
-            sessionStorage.setItem(this.#place, JSON.stringify({ job, at: Date.now() }));
-        } catch (full) {
-            console.warn(String(full)); // the draft is still on screen
+        } else {
+            this.storage.keep(this.name === null ? this.start : this.opened.job, this.draft.job, this.opened.version?.uid ?? null);
         }
     }
 
     #forget() {
         clearTimeout(this.#keeping);
-        sessionStorage.removeItem(this.#place);
-    }
-
-    #offerKept() {
-        const kept = readText(sessionStorage.getItem(this.#place) ?? 'null').job;
-        if (!isMap(kept?.job) || sameJob(kept.job, this.draft.job)) {
-            return;
-        }
-        const { job } = kept;
-        if (job.executor === this.draft.job.executor) {
-            const secrets = Object.entries(mapOf(this.draft.job.executor_config)).filter(([key]) => !(key in mapOf(job.executor_config)) && this.isSecret(job.executor, key));
-            job.executor_config = { ...job.executor_config, ...Object.fromEntries(secrets) };
-        }
-        this.#warn(say('editor.kept', clock(Number(kept.at))), say('editor.kept.take'), () => {
-            this.#warn(null);
-            this.draft.replace(job, 'kept');
-        });
+        this.storage.forget();
     }
 }
 

@@ -28,7 +28,7 @@ export function code(text) {
 }
 
 /** Keeps the line breaks, which bdi would show as ^J. @param {string} text */
-function lines(text) {
+export function lines(text) {
     return el('span', {}, text.split('\n').map((line, i) => [i === 0 ? null : '\n', bdi(line)]));
 }
 

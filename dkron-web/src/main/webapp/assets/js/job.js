@@ -1,7 +1,7 @@
 // The page of a job: definition, upcoming runs, history, and the output of an execution.
 
 import { may } from './account.js';
-import { actionButton, cancelRuns, deleteJob, runJob, toggleJob } from './actions.js';
+import { actionButton, cancelRuns, deleteJob, runJob, setDisabled } from './actions.js';
 import { editPage, jobApi, jobPage, newPage, pipelinePage, readPath, runPage } from './address.js';
 import { ApiError, get, request } from './api.js';
 import { Cells } from './cells.js';
@@ -18,6 +18,7 @@ import { ResumableSteps, historyRows, queuedRows, readHistory } from './job-hist
 import { roleRefusal, runRefusal } from './job-permissions.js';
 import { UPCOMING, effectiveSchedule, scheduleNodes } from './job-schedule.js';
 import { SituationPanel } from './job-situation.js';
+import { versionOf } from './job-version.js';
 import { bind } from './keys.js';
 import { LogView } from './log-view.js';
 import { missedStatus, missedWords } from './missed.js';
@@ -58,8 +59,8 @@ class Job extends Page {
             this.#readAddress();
             this.reload();
         });
-        bind('r', 'keys.run', () => this.runButton?.click());
-        bind('t', 'keys.toggle', () => this.toggleButton?.click());
+        bind('r', 'keys.run', () => this.head?.isConnected && this.runButton.click());
+        bind('t', 'keys.toggle', (event) => event.repeat || (this.head?.isConnected && this.toggleButton.click()));
         bind('f', 'keys.follow', () => this.#log?.setFollow(!this.#log.follow));
     }
 
@@ -90,8 +91,8 @@ class Job extends Page {
     }
 
     async read(signal) {
-        const [job, { executions, total, oldestWhole }, schedule, missed, revisions, isSecret, loadedTab, pending] = await Promise.all([
-            get(jobApi(this.name), { signal }),
+        const [{ data: job, response }, { executions, total, oldestWhole }, schedule, missed, revisions, isSecret, loadedTab, pending] = await Promise.all([
+            request(jobApi(this.name), { signal }),
             readHistory(this.name, signal),
             get(`${jobApi(this.name, 'schedule')}?count=${UPCOMING}`, { signal }),
             get(`${jobApi(this.name, 'missed')}?_end=${MISSED}`, { signal }),
@@ -106,7 +107,7 @@ class Job extends Page {
             this.#resumeOffer ??= new ResumeOffer();
         }
         await this.#resumeOffer?.refresh(job, executions); // before the first draw, so that the main button does not change under the pointer
-        return { job, executions, omitted: total - executions.length, oldestWhole, schedule, missed, revisions, isSecret, loadedTab, pending };
+        return { job, uid: versionOf(response).uid, executions, omitted: total - executions.length, oldestWhole, schedule, missed, revisions, isSecret, loadedTab, pending };
     }
 
     /** The job's situation, queued runs and running backfills. If they cannot be read, the last ones stay until the next poll. */
@@ -168,7 +169,11 @@ class Job extends Page {
     }
 
     show(data) {
+        if (this.head && (!this.head.isConnected || data.uid !== this.uid)) {
+            this.#createdAgain();
+        }
         Object.assign(this, data);
+        this.classList.remove('is-gone');
         if (!this.head) {
             this.#build();
             eachSecond((now) => {
@@ -196,9 +201,8 @@ class Job extends Page {
         for (const { type, data } of list) {
             if (type === 'job-deleted' && data?.name === this.name) {
                 this.#gone('job.gone');
-                return;
-            }
-            if (type === 'job' && data.name === this.name) {
+                touched = false;
+            } else if (type === 'job' && data.name === this.name) {
                 applyJob(this.job, data);
                 this.reloadSoon(1000);
                 touched = true;
@@ -210,7 +214,7 @@ class Job extends Page {
                 this.reloadSoon(1000);
             }
         }
-        if (touched) {
+        if (touched && this.head.isConnected) {
             this.#draw();
         }
     }
@@ -223,9 +227,19 @@ class Job extends Page {
         if (!this.head) {
             this.body.replaceChildren();
         }
-        this.head?.querySelectorAll('button').forEach((button) => button.remove());
+        this.head?.remove();
         this.body.before(el('div', { class: 'page-error gone-note', role: 'alert' },
             el('p', { class: 'strong' }, say(words)), el('p', {}, bdi(this.name)), el('a', { class: 'button', href: '/ui/jobs' }, say('job.toList'))));
+    }
+
+    /** Another job has taken the name, so the former one's output goes. */
+    #createdAgain() {
+        this.#log?.close();
+        this.#log = null;
+        this.#picked = null;
+        this.#pinned = false;
+        this.outputBody.replaceChildren();
+        this.querySelector('.page-head').append(this.head);
     }
 
     #build() {
@@ -239,9 +253,7 @@ class Job extends Page {
         this.resumeButton = actionButton('run', say('chain.resume'), (button) => this.#resume(button));
         this.resumeButton.classList.add('primary');
         this.toggleButton = actionButton('disabled', say('action.disable'), async (button) => {
-            const job = await toggleJob(this.name, button);
-            if (job) {
-                Object.assign(this.job, job);
+            if (await setDisabled(this.name, !this.job.disabled, button)) {
                 this.reload();
             }
         });
@@ -408,7 +420,7 @@ class Job extends Page {
         if (this.tab === 'definition' && this.definitionView) {
             setChildren(this.panes.definition, JSON.stringify([{ ...job, recent: 0, next: 0, status: 0 }, this.schedule.description, this.schedule.misfire_grace]), () => this.definitionView(job, this.schedule, this.isSecret));
         } else if (this.tab === 'changes' && this.revisions) {
-            setChildren(this.panes.changes, JSON.stringify(this.revisions), () => this.revisionsView(job, this.revisions, () => this.reload()));
+            setChildren(this.panes.changes, JSON.stringify(this.revisions), () => this.revisionsView(job, this.revisions, this.isSecret, () => this.reload()));
         } else if (this.tab === this.loadedTab?.tab && this.loadedTab.update) {
             this.loadedTab.update(this.panes[this.tab], job, this.loadedTab.rows, () => this.reload());
         } else if (this.tab === this.loadedTab?.tab) {

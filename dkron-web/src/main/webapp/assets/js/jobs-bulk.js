@@ -47,7 +47,7 @@ export async function performed(action, names, send) {
 
 /**
  * The bar above the list. Calls changed() when the selection is cleared, done() after an action, and all() to select
- * all jobs that match the filters.
+ * all jobs that match the filters. isShown(name) tells whether a job has a row on screen.
  */
 export class Bulk {
     /** The selected jobs by name, on all pages of the list. */
@@ -55,8 +55,10 @@ export class Bulk {
     #changed;
     #done;
     #all;
+    #isShown;
 
-    constructor({ changed, done, all }) {
+    constructor({ changed, done, all, isShown }) {
+        this.#isShown = isShown;
         this.#changed = changed;
         this.#done = done;
         this.#all = all;
@@ -95,6 +97,10 @@ export class Bulk {
             return;
         }
         if (action === 'delete' && !(await confirmAction({ title: sayCount('bulk.delete.title', names.length), effect: deleted(names), go: sayCount('bulk.delete.go', names.length) }))) {
+            return;
+        }
+        const unseen = names.filter((name) => !this.#isShown(name));
+        if (['enable', 'disable'].includes(action) && unseen.length > 0 && !(await confirmUnseen(action, names.length, unseen))) {
             return;
         }
         const key = crypto.randomUUID?.() ?? String(performance.now() + Math.random());
@@ -141,6 +147,11 @@ function refusal(action, jobs) {
 function namesOf(list, row) {
     return el('ul', { class: 'names' }, list.slice(0, MOST_NAMES).map((entry) => el('li', {}, row(entry))),
         list.length > MOST_NAMES ? el('li', { class: 'muted' }, sayCount('names.more', list.length - MOST_NAMES)) : null);
+}
+
+function confirmUnseen(action, count, unseen) {
+    const effect = [sayCount('bulk.unseen', unseen.length), namesOf(unseen, (name) => bdi(name, { class: 'mono' }))];
+    return confirmAction({ title: sayCount(`bulk.${action}.title`, count), effect, go: say(`bulk.${action}`), look: 'primary' });
 }
 
 function deleted(names) {

@@ -1,6 +1,6 @@
 // One job in the list of jobs.
 
-import { about, actionButton, deleteJob, runJob, toggleJob } from './actions.js';
+import { about, actionButton, deleteJob, runJob, setDisabled } from './actions.js';
 import { jobPage, listPage, readList } from './address.js';
 import { Cells } from './cells.js';
 import { setRefusal } from './cluster.js';
@@ -34,11 +34,12 @@ export class JobRow {
         this.owner = el('td', { role: 'cell', class: 'c-owner' });
         this.runButton = actionButton('run', say('action.run.job', plain(name)), (button) => runJob(this.job, button), true);
         this.toggleButton = actionButton('disabled', say('action.disable.job', plain(name)), async (button) => {
-            const job = await toggleJob(name, button);
-            if (job) {
-                this.update({ ...this.job, ...job });
+            const disabled = !this.job.disabled;
+            if (await setDisabled(name, disabled, button)) {
+                this.update({ ...this.job, disabled });
                 list.choose([this.job], this.chosen.checked);
-                announce(say(job.disabled ? 'toggle.off' : 'toggle.on', plain(name)));
+                announce(say(disabled ? 'toggle.off' : 'toggle.on', plain(name)));
+                list.reload();
             }
         }, true);
         this.deleteButton = actionButton('trash', say('action.delete.job', plain(name)), async (button) => {

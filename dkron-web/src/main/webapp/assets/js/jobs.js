@@ -26,6 +26,7 @@ const COLUMNS = [[null, 'choose'], ['name', 'name'], ['status', 'status'], ['sch
 class Jobs extends Page {
     #rows = new Map();
     #total = 0;
+    #shownState = null; // of the rows on screen, which lag behind the address
     #typing = null;
     owners = [];
 
@@ -43,16 +44,21 @@ class Jobs extends Page {
     }
 
     async read(signal) {
-        const { data, response } = await request(listApi(this.state), { signal });
+        const { state } = this;
+        const { data, response } = await request(listApi(state), { signal });
         const counted = Number(response.headers.get('X-Total-Count') ?? Number.NaN);
-        return { jobs: data, total: Number.isNaN(counted) ? data.length : counted };
+        return { state, jobs: data, total: Number.isNaN(counted) ? data.length : counted };
     }
 
-    show({ jobs, total }) {
+    show({ state, jobs, total }) {
         if (jobs.length === 0 && total > 0) {
             this.go({ page: Math.ceil(total / PAGE_SIZE) }); // the page in the address no longer exists
             return;
         }
+        if (this.#shownState && !sameFilters(this.#shownState, state)) {
+            this.bulk.jobs.clear();
+        }
+        this.#shownState = state;
         this.#total = total;
         if (!this.table) {
             this.#buildTable();
@@ -178,7 +184,7 @@ class Jobs extends Page {
             this.querySelector('.page-head').append(create);
             bind('n', 'keys.new', () => create.click());
         }
-        this.bulk = new Bulk({ changed: () => this.#drawChosen(), done: () => this.reload(), all: () => this.#chooseAll() });
+        this.bulk = new Bulk({ changed: () => this.#drawChosen(), done: () => this.reload(), all: () => this.#chooseAll(), isShown: (name) => this.#rows.get(name) instanceof JobRow });
         this.body.before(bar, this.bulk.node);
         this.#fields();
     }
@@ -209,9 +215,11 @@ class Jobs extends Page {
 
     /** Selects all jobs that match the filters, on all pages. */
     async #chooseAll() {
-        const state = { ...this.state, page: 1 };
+        const state = { ...this.#shownState, page: 1 };
         const jobs = await get(listApi(state, this.#total));
-        this.choose(jobs, true);
+        if (sameFilters(state, this.#shownState)) {
+            this.choose(jobs, true);
+        }
     }
 
     #filtered() {
@@ -295,9 +303,15 @@ class Jobs extends Page {
         bind('k', 'keys.up', move(-1));
         bind('Enter', 'keys.open', () => false); // the link in the row handles it
         bind('r', 'keys.run', () => here()?.runButton?.click());
-        bind('t', 'keys.toggle', () => here()?.toggleButton?.click());
+        bind('t', 'keys.toggle', (event) => event.repeat || here()?.toggleButton?.click());
         bind('x', 'keys.choose', () => here()?.chosen?.click());
     }
+}
+
+/** Whether two states of the list differ at most in their page and order. */
+function sameFilters(a, b) {
+    const filters = (state) => listPage({ ...state, page: 1, sort: 'name', down: false });
+    return filters(a) === filters(b);
 }
 
 function emptyList(filtered) {

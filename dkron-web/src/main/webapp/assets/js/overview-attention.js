@@ -56,14 +56,15 @@ export class Attention {
      * @param {Parameters<typeof groupProblems>[0]} overview
      * @param {import('./overview-problems.js').Alert[]} alerts
      * @param {Problem[]} backfills
+     * @param {string} doubt the key of the words that say why the data may be incomplete; '' if they are current
      */
-    show(overview, alerts, backfills) {
+    show(overview, alerts, backfills, doubt) {
         const groups = groupProblems(overview, alerts, backfills);
-        const clear = groups.length === 0;
+        const clear = groups.length === 0 && doubt === '';
         this.node.classList.toggle('is-clear', clear);
-        setChildren(this.#head, String(clear), () => (clear
+        setChildren(this.#head, `${clear} ${doubt}`, () => (clear
             ? [icon('success'), el('h2', { id: 'h-attention' }, say('overview.clear')), el('span', { class: 'muted' }, say('overview.clear.what'))]
-            : el('h2', { id: 'h-attention' }, say('overview.attention'))));
+            : [el('h2', { id: 'h-attention' }, say('overview.attention')), doubt ? el('span', { class: 'strong' }, say(doubt)) : []]));
         groups.forEach((group) => this.#groups[group.kind].show(group));
         setNodes(this.#list, groups.map((group) => this.#groups[group.kind].node));
     }

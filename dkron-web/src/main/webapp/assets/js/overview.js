@@ -6,6 +6,7 @@ import { jobPage, listPage, newPage, readList, runPage, STATUSES } from './addre
 import { cluster } from './cluster.js';
 import { countIn } from './counting.js';
 import { bdi, el, setChildren, setNodes, setText, timeNode } from './dom.js';
+import { doubtAbout } from './doubt.js';
 import { DurationChart } from './duration-chart.js';
 import { icon } from './icons.js';
 import { Attention } from './overview-attention.js';
@@ -19,6 +20,7 @@ import { prefixed } from './prefix.js';
 import { runsPage } from './runs-address.js';
 import { delayOf, delays } from './start-delay.js';
 import { lookOf, statusIcon, statusWord } from './status.js';
+import { live } from './stream.js';
 import { plain } from './text.js';
 import { eachSecond } from './ticker.js';
 import { everyZone, instant, span } from './time.js';
@@ -59,7 +61,8 @@ class Overview extends Page {
 
     prepare() {
         this.reloadEvery(IDLE_REFRESH);
-        document.addEventListener('dk-cluster', () => this.data && this.#cluster());
+        document.addEventListener('dk-cluster', () => this.data && this.#draw());
+        live.addEventListener('state', () => this.data && this.#draw());
         document.addEventListener('dk-dismissed', () => this.reload());
     }
 
@@ -134,11 +137,14 @@ class Overview extends Page {
     }
 
     #draw() {
+        const { jobs, situations = jobs, queued = 0, cluster: state = {} } = this.data.overview;
+        const doubt = doubtAbout({ leader: this.#leader(), store: state.store_status, connection: live.state.kind });
         this.#cluster();
         this.#warnings.show(this.data.overview.warnings);
-        this.#attention.show(this.data.overview, this.data.alerts, this.data.backfills);
-        this.#attention.node.hidden = this.#chart.node.hidden = this.data.overview.jobs.total === 0;
-        const { jobs, situations = jobs, queued = 0 } = this.data.overview;
+        this.#attention.show(this.data.overview, this.data.alerts, this.data.backfills, doubt);
+        this.#chart.node.hidden = jobs.total === 0;
+        this.#attention.node.hidden = jobs.total === 0 && doubt === '';
+        this.empty.hidden = !this.#attention.node.hidden;
         this.#jobs({ ...situations, total: jobs.total });
         setText(this.queued, sayCount('overview.queued', queued));
         this.queued.hidden = queued === 0;
@@ -161,10 +167,14 @@ class Overview extends Page {
             count ? sayCount('delay.label', count, span(median), span(most)) : say('delay.none'));
     }
 
+    #leader() {
+        return cluster.leader ?? this.data.overview.cluster?.leader ?? '';
+    }
+
     #cluster() {
         const { cluster: state = {}, members = {} } = this.data.overview;
         const store = state.store_status ?? 'ok';
-        const leader = cluster.leader ?? state.leader ?? '';
+        const leader = this.#leader();
         const well = leader !== '' && store === 'ok' && !members.failed;
         const spare = state.spare_servers ?? null; // missing from servers of older versions
         const parts = [
@@ -174,14 +184,13 @@ class Overview extends Page {
             spare === 0 && members.servers === 1 ? say('overview.spare.none') : null,
             ...['failed', 'leaving', 'left'].filter((status) => members[status] > 0).map((status) => `${number(members[status])} ${statusWord(status)}`),
         ].filter(Boolean);
-        setChildren(this.line, JSON.stringify([leader, state, members]), () => [
-            wellChip(well, spare === 0 && members.servers > 1),
+        setChildren(this.line, JSON.stringify([leader, state, members, live.state.kind === 'lost']), () => [
+            live.state.kind === 'lost' ? [] : wellChip(well, spare === 0 && members.servers > 1),
             parts.map((part) => el('span', { class: 'state-part' }, part)),
         ].flat());
     }
 
     #jobs(jobs) {
-        this.empty.hidden = jobs.total > 0;
         setText(this.total, sayCount('overview.total', jobs.total));
         const shown = STATUSES.filter((status) => jobs[status] > 0 && status !== 'excluded'); // that is never a job's own state
         setChildren(this.shares, shown.map((s) => s + jobs[s]).join(), () => shown.map((status) => {

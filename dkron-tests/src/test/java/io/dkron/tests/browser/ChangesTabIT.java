@@ -28,19 +28,22 @@ class ChangesTabIT {
     @Test
     void anEarlierRevisionIsRestored() {
         jobs.save(Api.shell("changes-tab", "@manually", "echo <b>one</b>"));
-        jobs.save(Api.shell("changes-tab", "@manually", "echo two"));
+        jobs.save(Api.shell("changes-tab", "@manually", "echo two").put("disabled", true));
         visitor.open("/ui/jobs/changes-tab");
         visitor.at(".tabs >> text=Changes").click();
         assertThat(visitor.at(".changes li")).hasCount(2);
         assertThat(visitor.at(".changes li").first()).containsText("changed by anonymous");
         assertThat(visitor.at(".changes li").first()).containsText("127.0.0.");
-        assertThat(visitor.at(".changes del")).hasText("echo <b>one</b>");
-        assertThat(visitor.at(".changes ins")).hasText("echo two");
+        assertThat(visitor.at(".changes del").last()).hasText("echo <b>one</b>");
+        assertThat(visitor.at(".changes ins").last()).hasText("echo two");
         visitor.at(".changes >> button:has-text('Restore')").click();
+        assertThat(visitor.at("dialog tbody td")).hasText(new String[] {"echo two", "echo <b>one</b>"});
+        visitor.findsItAccessible();
         visitor.at("dialog >> button:has-text('Restore')").click();
         assertThat(visitor.at(".changes li")).hasCount(3);
         assertThat(api.job("changes-tab").at("/executor_config/command").asText())
                 .isEqualTo("echo <b>one</b>");
+        assertThat(api.job("changes-tab").get("disabled").asBoolean()).isTrue();
         visitor.at("a:has-text('Audit log')").click();
         assertThat(visitor.page).hasURL(Pattern.compile("/ui/audit\\?job=changes-tab$"));
         visitor.heardNoComplaint();

@@ -402,6 +402,8 @@ class EditorIT {
         assertThat(visitor.at(".banner[role=alert]:not(.rollback)")).containsText("Somebody else changed this job");
         Assertions.assertThat(stored("form-two").get("owner").asText()).isEqualTo("they");
         button("Compare").click();
+        assertThat(button("Merge theirs into mine")).isDisabled();
+        labelled("Keep mine").check();
         button("Merge theirs into mine").click();
         assertThat(field("Display name")).hasValue("Theirs");
         assertThat(field("Owner")).hasValue("me");
@@ -415,16 +417,58 @@ class EditorIT {
         opened("/ui/jobs/form-two/edit", "general", "retries");
         assertThat(visitor.at("#cluster")).containsText("live");
         field("Retries").fill("5");
-        jobs.save(job.put("owner", "they again"));
-        button("Compare").click();
-        button("Overwrite with mine").click();
+        jobs.save(job.put("owner", "they again").put("retries", 3));
+        button("Save").click();
         visitor.page.waitForURL("**/ui/jobs/form-two");
-        Assertions.assertThat(stored("form-two").get("owner").asText()).isEqualTo("me");
+        Assertions.assertThat(stored("form-two").get("owner").asText()).isEqualTo("they again");
+        Assertions.assertThat(stored("form-two").get("retries").asInt()).isEqualTo(5);
 
         opened("/ui/jobs/form-two/edit", "general", "retries");
         assertThat(visitor.at("#cluster")).containsText("live");
         jobs.save(job.put("owner", "third"));
         assertThat(field("Owner")).hasValue("third");
+    }
+
+    @Test
+    void aJobThatWasCreatedAgainIsAConflict() {
+        jobs.manual("form-reborn", "echo old");
+        visitor.page.route("**/v1/events*", Route::abort); // only the save can find it out
+        opened("/ui/jobs/form-reborn/edit", "general");
+        field("Owner").fill("me");
+        api.delete("/v1/jobs/form-reborn");
+        jobs.manual("form-reborn", "echo new\necho job");
+        press("Control+s");
+        assertThat(visitor.at("dialog")).containsText("deleted and created again");
+        Assertions.assertThat(visitor.at("dialog tbody").innerText()).contains("echo new\necho job");
+        Assertions.assertThat(stored("form-reborn").get("owner").asText()).isEmpty();
+        button("Merge theirs into mine").click();
+        assertThat(field("Owner")).hasValue("me");
+        visitor.at(".note").waitFor();
+        button("Save").click();
+        visitor.page.waitForURL("**/ui/jobs/form-reborn");
+        JsonNode job = stored("form-reborn");
+        Assertions.assertThat(job.get("owner").asText()).isEqualTo("me");
+        Assertions.assertThat(job.at("/executor_config/command").asText()).isEqualTo("echo new\necho job");
+    }
+
+    @Test
+    void aRestoredDraftChangesOnlyWhatWasTyped() {
+        ObjectNode job = Api.shell("form-draft", "@manually", "true");
+        job.putObject("metadata").put("compass_id", "north");
+        jobs.save(job);
+        opened("/ui/jobs/form-draft/edit");
+        field("Command").fill("echo mine");
+        jobs.save(job.put("retries", 4));
+        visitor.page.onDialog(dialog -> dialog.accept());
+        visitor.page.reload();
+        button("Restore it").click();
+        assertThat(field("Command")).hasValue("echo mine");
+        button("Save").click();
+        visitor.page.waitForURL("**/ui/jobs/form-draft");
+        JsonNode saved = stored("form-draft");
+        Assertions.assertThat(saved.at("/executor_config/command").asText()).isEqualTo("echo mine");
+        Assertions.assertThat(saved.get("retries").asInt()).isEqualTo(4);
+        Assertions.assertThat(saved.at("/metadata/compass_id").asText()).isEqualTo("north");
     }
 
     @WholeRun

@@ -168,9 +168,8 @@ class JobPageIT {
         visitor.heardNoComplaint();
     }
 
-    @WholeRun
     @Test
-    void aJobDeletedMeanwhileSaysSo() {
+    void aDeletedJobSaysSoAndHasItsButtonsAgainOnceItIsCreatedAgain() {
         jobs.manual("one-gone", "true");
         visitor.open("/ui/jobs/one-gone");
         assertThat(visitor.at("#cluster")).containsText("live");
@@ -178,6 +177,50 @@ class JobPageIT {
         api.delete("/v1/jobs/one-gone");
         assertThat(visitor.at(".gone-note")).containsText("has been deleted");
         assertThat(visitor.at("text=Run now")).hasCount(0);
+        jobs.manual("one-gone", "true");
+        assertThat(visitor.at("text=Run now")).isVisible();
+        assertThat(visitor.at(".gone-note")).hasCount(0);
+        assertThat(visitor.at(".situation")).isVisible();
+    }
+
+    @Test
+    void theSecondClickOfADoubleClickDoesNotEnableTheJob() {
+        jobs.save(Api.shell("one-twice", "@every 1h", "true"));
+        visitor.open("/ui/jobs/one-twice");
+        visitor.at("button:has-text('Disable')").click();
+        Object busy = visitor.at("button:has-text('Enable')")
+                .evaluate("button => { button.dispatchEvent(new MouseEvent('click', {detail: 2}));"
+                        + " return button.hasAttribute('aria-busy'); }");
+        assertThat(busy.toString()).as("a request was sent").isEqualTo("false");
+        assertThat(api.job("one-twice").get("disabled").asBoolean()).isTrue();
+    }
+
+    @Test
+    void aDeletionAsksAgainAboutAFollowerThatItDidNotList() {
+        jobs.manual("one-root", "true");
+        jobs.save(Api.shell("one-listed", "", "true").put("parent_job", "one-root"));
+        visitor.open("/ui/jobs/one-root");
+        visitor.at("button:has-text('Delete')").click();
+        visitor.at("dialog input[type=checkbox]").check();
+        visitor.at("dialog input[type=text]").fill("one-root");
+        jobs.save(Api.shell("one-unlisted", "", "true").put("parent_job", "one-root"));
+        visitor.at("dialog button[type=submit]").click();
+        assertThat(visitor.at("dialog .names")).containsText("one-unlisted");
+        assertThat(api.get("/v1/jobs/one-unlisted").status()).isEqualTo(200);
+    }
+
+    @Test
+    void withoutALeaderNoPageSaysThatAllIsWell() {
+        jobs.manual("one-calm", "true");
+        visitor.page.route(
+                "**/v1/leader",
+                route -> route.fulfill(new Route.FulfillOptions().setStatus(503).setBody("{}")));
+        visitor.open("/ui/");
+        assertThat(visitor.at(".attention")).containsText("There is no leader");
+        assertThat(visitor.at(".attention")).not().containsText("No job needs attention");
+        visitor.open("/ui/alerts");
+        assertThat(visitor.at("dk-alerts")).containsText("There is no leader");
+        assertThat(visitor.at(".all-clear:visible")).hasCount(0);
     }
 
     @WholeRun

@@ -207,6 +207,29 @@ class JobsPageIT {
         assertThat(visitor.complaintsButRequests()).isEmpty();
     }
 
+    @Test
+    void aChangeOfTheFilterClearsTheSelection() {
+        visitor.open("/ui/jobs?q=list-");
+        choose("list-a");
+        choose("list-c");
+        visitor.at("input.main-search").fill("list-c");
+        assertThat(rows()).hasCount(1);
+        assertThat(visitor.at(".bulk")).isHidden();
+    }
+
+    @Test
+    void aSelectedJobThatIsNoLongerShownIsNamedBeforeItChanges() {
+        visitor.open("/ui/jobs?q=list-&disabled=false");
+        choose("list-a");
+        visitor.at(".bulk button:has-text('Disable')").click();
+        assertThat(visitor.row("list-a")).hasCount(0);
+        visitor.at(".bulk button:has-text('Enable')").click();
+        assertThat(visitor.at("dialog .names")).hasText("list-a");
+        assertThat(api.job("list-a").get("disabled").asBoolean()).isTrue();
+        visitor.at("dialog button:has-text('Enable')").click();
+        assertThat(visitor.row("list-a")).hasCount(1);
+    }
+
     private void choose(String job) {
         visitor.row(job).locator(".c-choose input").check();
     }
