@@ -6,6 +6,7 @@ import io.dkron.agent.gossip.Interfaces;
 import io.dkron.agent.node.NodeSettings;
 import io.dkron.agent.process.ProcessBridge;
 import io.dkron.core.config.HomePath;
+import io.dkron.core.config.MisspeltVariables;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.SettingSource;
 import io.dkron.core.config.Settings;
@@ -36,6 +37,10 @@ public final class SettingsReading {
                     List.of(SettingSource.properties(
                             name -> System.getProperty(name) == null ? Optional.empty() : value(name))),
                     Interfaces.ofThisMachine());
+        }
+        List<Problem> misspelt = MisspeltVariables.find(System.getenv());
+        if (!misspelt.isEmpty()) {
+            return new Validated.Invalid<>(misspelt);
         }
         SettingSource properties = SettingSource.typedProperties(this::value);
         Optional<Path> path = properties

@@ -28,13 +28,15 @@ public final class ConfigurationReference {
             Flags take precedence over the environment, the environment over the file, the file over the defaults. All
             errors are reported at once, each with its source. The value of a boolean flag is optional and follows a
             `=`. A list flag may be repeated, and each text is split at commas by CSV rules. An empty variable counts as
-            unset; unknown `DKRON_*` variables are ignored. `DKRON_TAG` is split at spaces too.
+            unset. `DKRON_TAG` is split at spaces too.
 
             The file is the one named by `config`, or else the first `dkron.EXT` in `/etc/dkron`, `$HOME/.dkron` and
             `./config`, with EXT in the order json, toml, yaml, yml, properties. It may have 3 MiB, and a value in YAML 2,000,000 characters.
             Its keys may use `_` for `-`. A list
-            is written as a list or as one text, split at commas. An unknown key causes a warning with the nearest
-            known name; a malformed file is an error with its line.
+            is written as a list or as one text, split at commas. A malformed file is an error with its line.
+
+            A key or a `DKRON_*` variable that nearly matches a setting, such as `require-logins`, is an error. Any other unknown
+            key causes a warning. Other variables are ignored, such as the service links of Kubernetes.
 
             Control characters and line breaks are refused, except in templates and secrets. `node-name` must not
             contain slashes, backslashes or quotes either, since it is part of paths and headers.

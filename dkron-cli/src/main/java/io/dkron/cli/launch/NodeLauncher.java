@@ -7,6 +7,7 @@ import io.dkron.agent.gossip.SelfMember;
 import io.dkron.agent.node.NodeSettings;
 import io.dkron.agent.platform.Platform;
 import io.dkron.core.config.HomePath;
+import io.dkron.core.config.MisspeltVariables;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.SettingSource;
 import io.dkron.core.config.Settings;
@@ -77,6 +78,7 @@ public final class NodeLauncher {
                 .limit(1)
                 .anyMatch(given -> String.join("", given.texts()).equalsIgnoreCase("json"));
         Validated<Settings> checked = NodeSettings.read(sources, Interfaces.ofThisMachine());
+        MisspeltVariables.find(environment).forEach(problem -> mistakes.add(text(problem)));
         checked.problems().forEach(problem -> mistakes.add(text(problem)));
         if (!mistakes.isEmpty()) {
             return Optional.empty();

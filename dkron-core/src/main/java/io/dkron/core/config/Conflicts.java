@@ -310,12 +310,10 @@ final class Conflicts {
         for (int i = 0; i < routes.size(); i++) {
             try {
                 NoticeRoute route = NoticeRoute.parse(routes.get(i));
-                Setting needed = route.isMail() ? Setting.MAIL_HOST : Setting.WEBHOOK_PAYLOAD;
-                boolean readyMade = !route.isMail() && (route.format().isPresent() || hasChatFormat());
                 problems.unless(
-                        readyMade || !settings.string(needed).isEmpty(),
+                        !route.isMail() || !settings.string(Setting.MAIL_HOST).isEmpty(),
                         origin(Setting.NOTIFY_ROUTES),
-                        "route " + (i + 1) + " needs " + needed.key());
+                        "route " + (i + 1) + " needs " + Setting.MAIL_HOST.key());
             } catch (IllegalArgumentException e) {
                 problems.add(origin(Setting.NOTIFY_ROUTES), "route " + (i + 1) + " " + e.getMessage());
             }
@@ -333,10 +331,9 @@ final class Conflicts {
         boolean routed = what
                 && payload == Setting.WEBHOOK_PAYLOAD
                 && !settings.list(Setting.NOTIFY_ROUTES).isEmpty();
-        if (where != what && !routed) {
+        if (what && !where && !routed) {
             Setting body = readyMade ? Setting.WEBHOOK_FORMAT : payload;
-            warnings.add("no webhook is called: " + (where ? endpoint : body).key() + " needs "
-                    + (where ? body : endpoint).key() + " too");
+            warnings.add("no webhook is called: " + body.key() + " needs " + endpoint.key() + " too");
         }
         address(endpoint);
         template(payload);

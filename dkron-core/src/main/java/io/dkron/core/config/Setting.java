@@ -256,13 +256,23 @@ public enum Setting {
             "maximum size of all records of changes, 1MiB to 256MiB; the oldest are deleted first; the leader's value counts"),
 
     // Automatic backups.
-    BACKUP_DIR("backup-dir", SettingType.PATH, "", "folder into which this server writes backups by itself"),
+    BACKUP_DIR(
+            "backup-dir",
+            SettingType.PATH,
+            "",
+            "folder of this server's automatic backups; default: backups in data-dir"),
     BACKUP_SCHEDULE(
             "backup-schedule",
             SettingType.STRING,
             "@daily",
             "when it writes them; written like a job's schedule, in the server's time zone"),
-    BACKUP_KEEP("backup-keep", SettingType.INT, "7", "how many of its backups this server keeps", 1, 10_000),
+    BACKUP_KEEP(
+            "backup-keep",
+            SettingType.INT,
+            "7",
+            "how many of its backups this server keeps; 0 turns them off",
+            0,
+            10_000),
 
     // The store.
     BACKEND(
@@ -374,13 +384,13 @@ public enum Setting {
     MAIL_PAYLOAD("mail-payload", SettingType.STRING, "", "template of the mail text; default: a summary of the run"),
     MAIL_SUBJECT_PREFIX("mail-subject-prefix", SettingType.STRING, "[Dkron]", "prefix of the mail subject"),
     WEBHOOK_ENDPOINT(
-            "webhook-endpoint",
+            "webhook-endpoint", SettingType.STRING, "", "URL that gets a POST after an execution", Trait.SECRET),
+    WEBHOOK_URL("webhook-url", SettingType.STRING, "", "alias of webhook-endpoint", Trait.SECRET),
+    WEBHOOK_PAYLOAD(
+            "webhook-payload",
             SettingType.STRING,
             "",
-            "URL that gets a POST after an execution; needs webhook-payload",
-            Trait.SECRET),
-    WEBHOOK_URL("webhook-url", SettingType.STRING, "", "alias of webhook-endpoint", Trait.SECRET),
-    WEBHOOK_PAYLOAD("webhook-payload", SettingType.STRING, "", "template of the body for webhook-endpoint"),
+            "template of the body for webhook-endpoint; default: a summary in JSON"),
     WEBHOOK_FORMAT(
             "webhook-format",
             SettingType.CHOICE,
@@ -394,9 +404,13 @@ public enum Setting {
             "pre-webhook-endpoint",
             SettingType.STRING,
             "",
-            "URL that gets a POST when an execution starts; needs pre-webhook-payload",
+            "URL that gets a POST when an execution starts",
             Trait.SECRET),
-    PRE_WEBHOOK_PAYLOAD("pre-webhook-payload", SettingType.STRING, "", "template of the body for pre-webhook-endpoint"),
+    PRE_WEBHOOK_PAYLOAD(
+            "pre-webhook-payload",
+            SettingType.STRING,
+            "",
+            "template of the body for pre-webhook-endpoint; default: job and node in JSON"),
     PRE_WEBHOOK_HEADERS(
             "pre-webhook-headers",
             SettingType.LIST,

@@ -23,7 +23,7 @@ class BackupRulesTest {
         "backup-schedule, @after 1h",
         "backup-schedule, @at 2030-01-01T00:00:00Z",
         "backup-schedule, 0 0 0 30 2 *",
-        "backup-keep, 0"
+        "backup-keep, -1"
     })
     void aSettingThatWouldLeaveNoBackupsIsRefused(String key, String value) {
         assertThat(read(Map.of("server", "true", "backup-dir", "/backups", key, value))

@@ -320,10 +320,7 @@ class SettingsTest {
                 .orThrow();
         assertThat(settings.webhookEndpoint()).isEqualTo("https://secret@x/");
         assertThat(settings.toString()).doesNotContain("secret");
-        assertThat(settings.warnings())
-                .containsExactly(
-                        "no mail is sent: mail-host needs mail-port too",
-                        "no webhook is called: webhook-url needs webhook-payload too");
+        assertThat(settings.warnings()).containsExactly("no mail is sent: mail-host needs mail-port too");
         assertThat(problems(flags("webhook-url=http://a/", "webhook-endpoint=http://b/", "webhook-payload=x")))
                 .containsExactly("--webhook-url contradicts --webhook-endpoint");
         assertThat(problems(flags("webhook-url=http://a/", "webhook-format=slack", "webhook-payload=x")))

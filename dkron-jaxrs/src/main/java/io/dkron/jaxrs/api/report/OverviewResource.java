@@ -23,6 +23,7 @@ import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.raft.RaftOperations;
+import io.dkron.server.backup.BackupStatus;
 import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.execution.ExecutionService;
 import io.dkron.server.service.job.JobService;
@@ -40,6 +41,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -79,6 +81,9 @@ public class OverviewResource {
 
     @Inject
     private WarningService warnings;
+
+    @Inject
+    private BackupStatus.Source backups;
 
     /**
      * The optional parts of the answer: results over time, and the maximum lengths of two lists. A list with 0 is left
@@ -134,6 +139,9 @@ public class OverviewResource {
             undoneWork.write(json, call.caller(), sight);
         }
         warnings(json.name("warnings"), warnings.visibleTo(call.caller()));
+        if (call.caller().mayAlways(Role.READ)) { // it names a path, as the warnings of nodes do
+            backups(json.name("backups"), backups.get());
+        }
         members(json);
         cluster(json);
         wanted.range().ifPresent(range -> results(json.name("results"), range, all));
@@ -149,6 +157,14 @@ public class OverviewResource {
     }
 
     /** The limit is for each kind, so that the full disks of many agents do not hide a token. */
+    private static void backups(JsonOut json, Optional<BackupStatus> status) {
+        json.startObject().bool("enabled", status.isPresent());
+        status.ifPresent(on -> json.text("folder", on.folder().toString())
+                .timeOrNull("newest", on.newest().map(at -> at.truncatedTo(ChronoUnit.SECONDS)))
+                .bool("on_data_disk", on.onDataDisk()));
+        json.endObject();
+    }
+
     private static void warnings(JsonOut json, List<ResourceWarning> all) {
         json.startObject().number("total", all.size()).name("items").startArray();
         for (ResourceWarning.Kind kind : ResourceWarning.Kind.values()) {

@@ -65,6 +65,14 @@ paths:
                             kind: {type: string, description: 'backup, disk, certificate, token or calendar'}
                             subject: {type: string, description: 'the name of the node, token or job'}
                             text: {type: string}
+                  backups:
+                    type: object
+                    description: the automatic backups of the server that responds; only for a reader of all jobs
+                    properties:
+                      enabled: {type: boolean}
+                      folder: {type: string}
+                      newest: {type: string, format: date-time, nullable: true}
+                      on_data_disk: {type: boolean, description: they are on the disk of the data directory}
                   orphaned:
                     type: array
                     description: the oldest 100 executions of deleted jobs that may still run
