@@ -68,9 +68,8 @@ final class UnderscoreResolver extends NameResolver {
                     .map(address -> new EquivalentAddressGroup(new InetSocketAddress(address, port)))
                     .toList());
         } catch (UnknownHostException e) {
-            return StatusOr.fromStatus(Status.UNAVAILABLE
-                    .withDescription("Unable to resolve host " + host)
-                    .withCause(e));
+            // Without the cause, whose stack trace gRPC would log at each attempt.
+            return StatusOr.fromStatus(Status.UNAVAILABLE.withDescription("unknown host " + e.getMessage()));
         }
     }
 
