@@ -1,9 +1,11 @@
 package io.dkron.cli.backup;
 
 import io.dkron.cli.client.Fields;
+import io.dkron.cli.print.Safe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Describes the summary of a restore in the terms of the manual. */
 record RestoreFormatter(boolean dryRun, boolean suspended) {
@@ -33,6 +35,12 @@ record RestoreFormatter(boolean dryRun, boolean suspended) {
                 lines.add(String.format("%9s  %s", count, noun(kind, count)));
             }
         }
+        Map<String, Object> accounts = Fields.object(summary, "accounts");
+        named(accounts, "added", dryRun ? "would add accounts" : "accounts added")
+                .ifPresent(lines::add);
+        named(accounts, "kept", "accounts that keep their present password and grants")
+                .ifPresent(lines::add);
+        named(accounts, "revoked", "accounts that stay revoked").ifPresent(lines::add);
         String unfinished = Fields.number(summary, "unfinished");
         if (!unfinished.equals("0")) {
             lines.add("unfinished executions, stored as failed with an unknown outcome: " + unfinished);
@@ -53,6 +61,11 @@ record RestoreFormatter(boolean dryRun, boolean suspended) {
                             : "all jobs are suspended and notifications are held; to end that: dkron resume --all");
         }
         return lines;
+    }
+
+    private static Optional<String> named(Map<String, Object> accounts, String field, String label) {
+        List<String> names = Fields.strings(accounts, field);
+        return names.isEmpty() ? Optional.empty() : Optional.of(label + ": " + Safe.text(String.join(", ", names)));
     }
 
     private static String counted(String kind, Map<String, Object> row) {

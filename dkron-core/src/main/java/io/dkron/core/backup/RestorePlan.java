@@ -1,6 +1,5 @@
 package io.dkron.core.backup;
 
-import io.dkron.core.access.Account;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.leader.TakeoverAttempt;
 import io.dkron.core.job.Footprint;
@@ -13,7 +12,6 @@ import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.upkeep.ValueFitter;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
@@ -41,7 +38,7 @@ public final class RestorePlan {
     private final Map<String, Long> executionsByJob = new HashMap<>();
     private final Set<String> jobs = new HashSet<>();
     private final List<Secret> secrets = new ArrayList<>();
-    private final Map<String, byte[]> accounts = new TreeMap<>();
+    private final AccountMerger accounts;
     private long footprint;
 
     /**
@@ -58,6 +55,7 @@ public final class RestorePlan {
         this.limits = limits;
         this.fitter = new ValueFitter(layout, limits);
         this.unfinished = new UnfinishedRuns(archive.info().taken());
+        this.accounts = new AccountMerger(layout.keys(), archive.info());
         forEachIncluded(this::inspect);
         if (footprint > jobsHeap) {
             throw tooLarge("the jobs of the backup count as " + (footprint >> 20) + " MB of memory, more than the "
@@ -99,9 +97,7 @@ public final class RestorePlan {
         read(StoredKinds.QUEUED_RUNS, key, value).ifPresent(dropped::note);
         read(StoredKinds.TASK_TOTALS, key, value).ifPresent(dropped::note);
         read(StoredKinds.SECRETS, key, value).ifPresent(secrets::add);
-        if (scope.is(StoredKinds.ACCOUNTS, key)) {
-            accounts.put(key, value);
-        }
+        accounts.note(key, value);
     }
 
     private void inspect(Job job) {
@@ -145,29 +141,27 @@ public final class RestorePlan {
 
     /** @param target before the restore; reading it may throw {@link StoreException} */
     public RestoreSummary summary(Store target, List<String> lockedSecrets) {
+        AccountMerger.Merge merge = accounts.merge(target);
+        Map<String, Long> stored = new HashMap<>(counts);
+        stored.computeIfPresent(StoredKinds.ACCOUNTS.name(), (kind, all) ->
+                (long) merge.records().size());
         return new RestoreSummary(
                 info().taken(),
                 info().cluster(),
-                counts,
+                stored,
                 unfinished.count(),
                 dropped.list(target, layout.keys()),
                 dropped.heldTasks(),
-                lockedSecrets);
+                lockedSecrets,
+                merge.summary());
     }
 
     BackupScope scope() {
         return scope;
     }
 
-    /** The accounts by key. */
-    Map<String, byte[]> accounts() {
+    AccountMerger accounts() {
         return accounts;
-    }
-
-    /** Whether this account of the backup has all rights at that time. */
-    boolean isAdmin(String key, Instant now) {
-        Optional<Account> account = read(StoredKinds.ACCOUNTS, key, accounts.get(key));
-        return account.filter(found -> found.administers(now)).isPresent();
     }
 
     /** Reads the backup again, and passes on all records to store, except for the accounts. */
@@ -179,7 +173,7 @@ public final class RestorePlan {
             }
         };
         forEachIncluded((key, value) -> {
-            if (scope.isUserData(key) && !accounts.containsKey(key)) {
+            if (scope.isUserData(key) && !scope.is(StoredKinds.ACCOUNTS, key)) {
                 fitted.accept(key, converted(key, value));
             }
         });

@@ -24,7 +24,8 @@ public record RestoreSummary(
         long unfinished,
         List<DroppedWork> dropped,
         Map<String, Long> heldTasks,
-        List<String> lockedSecrets) {
+        List<String> lockedSecrets,
+        RestoredAccounts accounts) {
     public RestoreSummary {
         Objects.requireNonNull(taken, "taken");
         Objects.requireNonNull(cluster, "cluster");

@@ -23,7 +23,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
-import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -117,9 +117,11 @@ public final class StoreRestorer {
      * @throws BackupException if it is refused, or does not complete
      */
     public void run(Claim claim, Supplier<String> nonces) {
+        Map<String, byte[]> accounts;
         try {
             prepareFence(claim, nonces);
             check(); // the fence was read first, so the first commit fails if anything has changed since
+            accounts = plan.accounts().merge(store).records();
         } catch (StoreException e) {
             throw new BackupException(Reason.UNAVAILABLE, "the store cannot be read: " + e.getMessage(), e);
         }
@@ -129,7 +131,7 @@ public final class StoreRestorer {
                     new BatchPacker(store.limits(), (batch, size) -> commitNext(batch.put(keys.copying(), marker)));
             deleteOldData(packer);
             plan.forEachRecord(packer::put);
-            replaceAccounts(packer);
+            accounts.forEach(packer::put);
             packer.flush();
             finish();
         } catch (StoreException | IOException e) {
@@ -157,7 +159,8 @@ public final class StoreRestorer {
 
     private void deleteOldData(BatchPacker packer) {
         for (Entry entry : scope.scan(store)) {
-            if (scope.kindOf(entry.key()).filter(this::survives).isEmpty()) {
+            if (scope.kindOf(entry.key()).filter(this::survives).isEmpty()
+                    && !plan.accounts().isAuditRecord(entry.key())) {
                 packer.delete(entry.key());
             }
         }
@@ -170,25 +173,6 @@ public final class StoreRestorer {
                 || kind == StoredKinds.PAUSED
                 || kind == StoredKinds.ACCOUNTS
                 || (kind == StoredKinds.HISTORY && !options.replace());
-    }
-
-    /**
-     * A cluster without accounts is open to everybody, and one without an admin cannot repeat the restore. So admins
-     * are written first, old accounts are deleted last, and they stay if the backup has no admin.
-     */
-    private void replaceAccounts(BatchPacker packer) {
-        Instant now = clock.instant();
-        Set<String> restored = plan.accounts().keySet();
-        restored.stream()
-                .sorted(Comparator.comparing(key -> !plan.isAdmin(key, now)))
-                .forEach(key -> packer.put(key, plan.accounts().get(key)));
-        if (options.replace() && restored.stream().anyMatch(key -> plan.isAdmin(key, now))) {
-            StoredKinds.ACCOUNTS.entries(store, keys).forEachRemaining(entry -> {
-                if (!restored.contains(entry.key())) {
-                    packer.delete(entry.key());
-                }
-            });
-        }
     }
 
     private void finish() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dkron.core.access.Account;
+import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.Origin;
 import io.dkron.core.access.Role;
@@ -314,18 +315,53 @@ class StoreRestorerTest {
     }
 
     @Test
-    void theClusterNeverLosesItsLastAdminAndItsOwnAccountsGoOnlyOnRequest() throws IOException {
-        store.commit(new Batch().put("new/_dkron/access/user/local", account("local", Role.ADMIN)));
-        backup.put("_dkron/access/user/reader", account("reader", Role.READ));
-        restore(true);
-        assertThat(content()).containsKeys("_dkron/access/user/local", "_dkron/access/user/reader");
+    void p27_aRestoreAddsOnlyAccountsThatTheClusterNeverHad() throws IOException {
+        store.commit(new Batch()
+                .put("new/_dkron/access/user/local", account("local", Role.ADMIN))
+                .put("new/_dkron/access/user/anna", account("anna", Role.READ))
+                .put("new/_dkron/history/user/gone/00000000000000000002", deletion())
+                .put("new/_dkron/history/user/again/00000000000000000001", deletion()));
+        Stream.of("root", "anna", "gone", "again")
+                .forEach(name -> backup.put("_dkron/access/user/" + name, account(name, Role.ADMIN)));
+        backup.put("_dkron/history/user/again/00000000000000000001", deletion());
 
-        backup.put("_dkron/access/user/root", account("root", Role.ADMIN));
+        assertThat(plan(Long.MAX_VALUE).summary(store, List.of()).accounts())
+                .isEqualTo(new RestoredAccounts(List.of("again", "root"), List.of("anna"), List.of("gone")));
+        restore(true);
+        restore(true);
+
+        assertThat(content())
+                .containsKeys("_dkron/access/user/local", "_dkron/access/user/root", "_dkron/access/user/again")
+                .containsEntry("_dkron/access/user/anna", new String(account("anna", Role.READ), ISO_8859_1))
+                .doesNotContainKey("_dkron/access/user/gone");
+    }
+
+    @Test
+    void p27_theClusterOfTheBackupNeedsNoAuditRecordUnlessItsStoreWasEmptied() throws IOException {
+        store.commit(new Batch().put(LAYOUT.keys().leader(), LeaderRecords.JSON.write(SOURCE)));
+        Account root = new Account(
+                Account.Kind.USER,
+                "root",
+                Caller.SYSTEM.grants(),
+                "hash",
+                Instant.EPOCH,
+                "",
+                Optional.empty(),
+                Optional.empty());
+        backup.put("_dkron/access/user/root", StoredKinds.ACCOUNTS.write(root));
+        backup.put("_dkron/access/user/gone", account("gone", Role.READ));
         restore(false);
-        assertThat(content()).containsKeys("_dkron/access/user/local", "_dkron/access/user/root");
+        assertThat(content()).containsKey("_dkron/access/user/gone");
 
-        restore(true);
-        assertThat(content()).containsKey("_dkron/access/user/root").doesNotContainKey("_dkron/access/user/local");
+        store.commit(new Batch().delete("new/_dkron/access/user/gone"));
+
+        assertThat(restore(true).accounts().revoked()).containsExactly("gone");
+        assertThat(content()).doesNotContainKey("_dkron/access/user/gone");
+    }
+
+    private static byte[] deletion() {
+        return StoredKinds.HISTORY.write(
+                new Change(1, NOW, ADMIN, new Change.Subject("user", "any"), Change.DELETED, "", 0, Optional.empty()));
     }
 
     private RestoreSummary restore(boolean replace) throws IOException {

@@ -11,6 +11,7 @@ import io.dkron.core.backup.BackupException.Reason;
 import io.dkron.core.backup.DroppedWork;
 import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.backup.RestoreSummary;
+import io.dkron.core.backup.RestoredAccounts;
 import io.dkron.server.rpc.VerifiedAccessMessages;
 import java.time.Instant;
 import java.util.Arrays;
@@ -54,7 +55,10 @@ final class RestoreMessages {
                                 .map(RestoreMessages::dropped)
                                 .toList())
                         .putAllHeldTasks(summary.heldTasks())
-                        .addAllLockedSecrets(summary.lockedSecrets()))
+                        .addAllLockedSecrets(summary.lockedSecrets())
+                        .addAllAddedAccounts(summary.accounts().added())
+                        .addAllKeptAccounts(summary.accounts().kept())
+                        .addAllRevokedAccounts(summary.accounts().revoked()))
                 .build();
     }
 
@@ -94,6 +98,8 @@ final class RestoreMessages {
                         .map(work -> new DroppedWork(work.getSource(), work.getKind(), work.getJob(), work.getCount()))
                         .toList(),
                 done.getHeldTasksMap(),
-                done.getLockedSecretsList());
+                done.getLockedSecretsList(),
+                new RestoredAccounts(
+                        done.getAddedAccountsList(), done.getKeptAccountsList(), done.getRevokedAccountsList()));
     }
 }

@@ -7,6 +7,7 @@ import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.backup.DroppedWork;
 import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.backup.RestoreSummary;
+import io.dkron.core.backup.RestoredAccounts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,14 @@ class RestoreMessagesTest {
     void aFollowerGetsTheWholeSummary() {
         List<DroppedWork> dropped = List.of(new DroppedWork("backup", "queued-run", "a", 3));
         RestoreSummary summary = new RestoreSummary(
-                Instant.EPOCH, "c", Map.of("job", 1L), 2, dropped, Map.of("remind", 3L), List.of("db"));
+                Instant.EPOCH,
+                "c",
+                Map.of("job", 1L),
+                2,
+                dropped,
+                Map.of("remind", 3L),
+                List.of("db"),
+                new RestoredAccounts(List.of("anna"), List.of("ben"), List.of("token:ci")));
 
         assertThat(RestoreMessages.result(RestoreMessages.done(summary))).isEqualTo(summary);
     }

@@ -85,7 +85,11 @@ public class BackupRestoreResource {
                             .text("job", work.job())
                             .number("count", work.count())
                             .endObject());
-            json.endArray().endObject();
+            json.endArray().name("accounts").startObject();
+            json.name("added").value(summary.accounts().added());
+            json.name("kept").value(summary.accounts().kept());
+            json.name("revoked").value(summary.accounts().revoked());
+            json.endObject().endObject();
         });
     }
 }

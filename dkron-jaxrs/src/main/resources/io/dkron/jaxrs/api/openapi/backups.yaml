@@ -104,5 +104,12 @@ paths:
                       properties:
                         job: {type: string, description: empty for the sum of the jobs beyond the first 100}
                         count: {type: integer, format: int64}
+                  accounts:
+                    type: object
+                    description: the users and tokens of the backup, except those that the cluster has unchanged
+                    properties:
+                      added: {type: array, description: the cluster never had them, items: {type: string}}
+                      kept: {type: array, description: the cluster keeps its own password and grants, items: {type: string}}
+                      revoked: {type: array, description: removed since and not restored, items: {type: string}}
                   locked_secrets: {type: array, description: secrets whose key a server lacks, items: {type: string}}
         default: {$ref: '#/components/responses/Problem'}
