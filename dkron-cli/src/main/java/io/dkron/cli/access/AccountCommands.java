@@ -1,6 +1,5 @@
 package io.dkron.cli.access;
 
-import io.dkron.cli.client.Answer;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.job.ApiCommand;
@@ -39,7 +38,7 @@ final class AccountCommands {
                 names = "--nodes",
                 paramLabel = "<key=value>",
                 description = "the jobs that it saves must have this tag, and so run only on nodes with it;"
-                        + " may be repeated")
+                        + " dkron_server=any allows a limited editor's jobs on servers; may be repeated")
         private Map<String, String> tags = new LinkedHashMap<>();
 
         boolean isGiven() {
@@ -52,15 +51,6 @@ final class AccountCommands {
                 account.put("nodes", tags);
             }
         }
-    }
-
-    static void printWarnings(Answer answer, PrintWriter err) {
-        answer.headers().entrySet().stream()
-                .filter(header -> header.getKey().equalsIgnoreCase("Warning"))
-                .flatMap(header -> header.getValue().stream())
-                .forEach(warning ->
-                        err.println("warning: " + Safe.text(warning.replaceFirst("^[^\"]*\"(.*)\"$", "$1"))));
-        err.flush(); // a new token must stay the last line if both streams go to one place
     }
 
     /** Lists accounts. */

@@ -51,7 +51,7 @@ public final class SecretCommand extends AccountCommands.Group {
                 paramLabel = "<scope>",
                 description =
                         "which jobs may use it: billing-* or team=billing, '*' for all; may be repeated; without it"
-                                + " this stays as it is, and a new secret is for all jobs")
+                                + " this stays as it is, and a new secret is closed to limited editors")
         private List<String> jobs = List.of();
 
         @Option(

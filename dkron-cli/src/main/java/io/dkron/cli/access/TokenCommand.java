@@ -61,7 +61,7 @@ public final class TokenCommand extends AccountCommands.Group {
             Answer answer = api.ask(Call.post("/v1/tokens", Json.write(token)));
             // Not on standard output, from which scripts take the token.
             err().println("token " + Safe.text(name) + " created; it is not shown again");
-            AccountCommands.printWarnings(answer, err());
+            err().flush(); // the token must stay the last line if both streams go to one place
             out().println(Fields.text(answer.object(), "token"));
             return OK;
         }

@@ -72,8 +72,7 @@ public final class UserCommand extends AccountCommands.Group {
             if (liftsNodeLimit()) {
                 user.put("nodes", Map.of());
             }
-            AccountCommands.printWarnings(
-                    api.ask(Call.put("/v1/users/" + Call.encoded(name), Json.write(user))), err());
+            api.ask(Call.put("/v1/users/" + Call.encoded(name), Json.write(user)));
             out().println("user " + Safe.text(name) + " saved");
             return OK;
         }

@@ -16,12 +16,16 @@ import java.util.stream.Collectors;
 
 /**
  * Limits a grant to nodes: a job that is saved with it must have these tags, so it only runs on nodes that have them.
+ * The one entry that is no tag of a job is {@code dkron_server=any}, which allows servers. A version that does not know
+ * this keeps the entry, and requires a tag that no node has.
  *
  * @param tags empty for all nodes
  */
 public record NodeLimit(SortedMap<String, String> tags) {
     private static final int MAX_TAGS = 16;
     private static final Pattern WORD = Pattern.compile("[^\\p{Cc}\\p{Z}:=@*,]{1,128}");
+
+    private static final String ANY = "any";
 
     public static final NodeLimit NONE = new NodeLimit(new TreeMap<>());
 
@@ -73,14 +77,28 @@ public record NodeLimit(SortedMap<String, String> tags) {
 
     /** Whether the job has all the tags. It may add counts, as in {@code billing:1}, and further tags. */
     public boolean allows(JobDefinition job) {
-        return tags.entrySet().stream()
+        return required().tags.entrySet().stream()
                 .allMatch(tag ->
                         tag.getValue().equals(TargetSelector.value(job.tags().getOrDefault(tag.getKey(), ""))));
     }
 
-    /** Whether a job within this limit can run on the member. */
-    public boolean reaches(Member member) {
-        return TargetSelector.accepts(member, tags);
+    /** Only the tags that a job must have. */
+    public NodeLimit required() {
+        SortedMap<String, String> required = new TreeMap<>(tags);
+        return required.remove(Member.SERVER_TAG, ANY) ? new NodeLimit(required) : this;
+    }
+
+    /** Whether it names servers: beside agents, or as the only nodes. */
+    public boolean allowsServers() {
+        String value = tags.get(Member.SERVER_TAG);
+        return ANY.equals(value) || "true".equals(value);
+    }
+
+    /** The same limit, with servers allowed. */
+    public NodeLimit withServers() {
+        SortedMap<String, String> wider = new TreeMap<>(tags);
+        wider.put(Member.SERVER_TAG, ANY);
+        return wider.size() > MAX_TAGS ? this : new NodeLimit(wider);
     }
 
     /** The tags as {@code key=value}, with this text between them. */

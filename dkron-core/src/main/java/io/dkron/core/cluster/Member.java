@@ -44,6 +44,9 @@ public record Member(
     /** Has the value {@code true} on every node, so that a job can have a count without excluding any. */
     public static final String NODE_TAG = "dkron_node";
 
+    /** Has the value {@code true} on a server and {@code false} on an agent. No setting overrides it. */
+    public static final String SERVER_TAG = "dkron_server";
+
     /** Holds the node's name. */
     public static final String NAME_TAG = "dkron_node_name";
 

@@ -17,7 +17,7 @@ public final class ForcedStartRule {
      */
     public static boolean allows(Caller caller, JobDefinition job, Collection<Pool> fullPools, boolean nodesFull) {
         boolean ownNodes = caller.grantsToSave(job).stream()
-                .anyMatch(grant -> !grant.nodes().isNone());
+                .anyMatch(grant -> !grant.nodes().required().isNone());
         return caller.mayAlways(Role.EDIT)
                 || (caller.may(Role.EDIT, job)
                         && (!nodesFull || ownNodes)

@@ -48,12 +48,10 @@ public record Secret(
 
     /**
      * Whether the caller may save this job with a reference to the secret. {@link #serves} is not enough, because
-     * whoever saves a job chooses its name and metadata.
+     * whoever saves a job chooses its name and metadata. No limited grant lies within a secret without a scope.
      */
     public boolean isAvailableTo(Caller caller, JobDefinition job) {
-        boolean unrestricted = jobs.isEmpty() && callers.isEmpty();
-        return unrestricted
-                || callers.contains(caller.name())
+        return callers.contains(caller.name())
                 || caller.grantsToSave(job).stream()
                         .anyMatch(grant -> grant.unrestricted() || jobs.stream().anyMatch(grant::liesWithin));
     }

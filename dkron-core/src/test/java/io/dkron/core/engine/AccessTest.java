@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 class AccessTest {
     private static final Caller BILLING =
-            new Caller("anna", List.of(grant("edit:team=billing"), grant("run:nightly-*")));
+            new Caller("anna", List.of(grant("edit@dkron_server=any:team=billing"), grant("run:nightly-*")));
 
     private final Bench bench = Bench.led();
 

@@ -44,10 +44,10 @@ class KubernetesAccessTest {
 
     @ParameterizedTest
     @CsvSource({
-        "edit:billing-*,billing-a,billing,''",
-        "edit:billing-eu-*,billing-eu-a,'',db",
-        "edit:team=shop,a,'',open-1",
-        "edit:team=shop,a,'',''",
+        "edit@dkron_server=any:billing-*,billing-a,billing,''",
+        "edit@dkron_server=any:billing-eu-*,billing-eu-a,'',db",
+        "edit@dkron_server=any:team=shop,a,'',open-1",
+        "edit@dkron_server=any:team=shop,a,'',''",
         "edit,billing-a,billing,''"
     })
     void anAllowedJobRuns(String grant, String name, String namespace, String template) {
@@ -72,7 +72,7 @@ class KubernetesAccessTest {
     void aLimitedEditorCannotGetInByTheJobsName(String name, String namespace, String template, String message) {
         bench.members(plain, agent);
 
-        assertThat(save("edit:team=shop", name, namespace, template))
+        assertThat(save("edit@dkron_server=any:team=shop", name, namespace, template))
                 .isInstanceOfSatisfying(
                         Outcome.Invalid.class,
                         invalid ->
@@ -82,14 +82,15 @@ class KubernetesAccessTest {
     @Test
     void norBySavingWhileTheAgentsAreGone() {
         bench.members(plain);
-        assertThat(save("edit:team=shop", "billing-a", "billing", "")).isInstanceOf(Outcome.Invalid.class);
+        assertThat(save("edit@dkron_server=any:team=shop", "billing-a", "billing", ""))
+                .isInstanceOf(Outcome.Invalid.class);
         assertThat(KubernetesPolicy.of(agent).namespaceOf(Map.of())).contains("batch");
     }
 
     @Test
     void aJobForAPluginOfThatNameIsNotChecked() {
         bench.members(plain.withExecutors(Set.of("kubernetes")));
-        assertThat(save("edit:team=shop", "a", "any", "")).isInstanceOf(Outcome.Saved.class);
+        assertThat(save("edit@dkron_server=any:team=shop", "a", "any", "")).isInstanceOf(Outcome.Saved.class);
     }
 
     @Test

@@ -98,7 +98,10 @@ class NodeLimitsTest {
         bench.members(bench.member("server"), bench.member("own", Map.of("team", "billing")));
         bench.save(job("billing-1").retry(RETRY_ONCE));
         bench.run("billing-1");
-        save(BILLING, job("billing-1", "team=billing").retry(RETRY_ONCE), false);
+        save(
+                caller("edit@team=billing@dkron_server=any"),
+                job("billing-1", "team=billing").retry(RETRY_ONCE),
+                false);
 
         bench.finishAll(ExecutionState.FAILED);
         bench.passInSeconds(10);
@@ -107,6 +110,69 @@ class NodeLimitsTest {
                 .filteredOn(execution -> execution.attempt() == 2)
                 .extracting(execution -> execution.node() + " " + execution.state())
                 .containsExactlyInAnyOrder("own RUNNING", "server FAILED");
+    }
+
+    private Member agent(String name, String team) {
+        Member like = bench.member(name, Map.of("team", team, Member.SERVER_TAG, "false"));
+        return new Member(like.id(), name, like.address(), 1, 2, false, like.tags(), like.status(), like.journalId());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            anna         | edit:billing-*           | dkron user change anna --nodes dkron_server=any
+            anna         | edit@n=s1                | dkron user change anna --nodes dkron_server=any --nodes n=s1
+            token:deploy | edit:billing-*           | dkron token add deploy --role 'edit:billing-*' --nodes dkron_server=any
+            oidc:anna    | edit:billing-*           | edit@dkron_server=any:billing-* in the setting oidc-grants
+            cert:deploy  | edit:billing-*           | edit@dkron_server=any:billing-* in the setting http-client-grants
+            """)
+    void aLimitedEditorCannotSaveAJobThatRunsOnAServer(String name, String grant, String remedy) {
+        bench.members(bench.member("s1"));
+        Caller limited = new Caller(name, caller(grant).grants());
+
+        for (boolean dryRun : List.of(true, false)) {
+            assertThat(save(limited, job("billing-1", "n=s1"), dryRun))
+                    .isInstanceOfSatisfying(
+                            Outcome.Invalid.class,
+                            refusal -> assertThat(refusal.problems().get(0).message())
+                                    .contains("the server s1")
+                                    .endsWith(remedy));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"edit, n=s1", "edit@dkron_server=any:billing-*, n=s1", "edit@dkron_server=true, dkron_server=true"})
+    void anAdminCanAllowServers(String grant, String tag) {
+        bench.members(bench.member("s1", Map.of(Member.SERVER_TAG, "true")));
+        save(caller(grant), job("billing-1", tag), false);
+
+        bench.run("billing-1");
+
+        assertThat(bench.executions("billing-1")).extracting(Execution::node).containsExactly("s1");
+    }
+
+    @Test
+    void oneGrantDoesNotOpenTheServersToTheJobsOfAnother() {
+        Caller both = caller("edit@dkron_server=any:shop-*", "edit:billing-*");
+
+        assertThat(save(both, job("billing-1"), false)).isInstanceOf(Outcome.Invalid.class);
+        assertThat(save(both, job("billing-1", "dkron_server=true", "later=yes"), false))
+                .isInstanceOf(Outcome.Invalid.class);
+    }
+
+    @Test
+    void aServerThatGetsTheTagsLaterDoesNotRunTheJobOfALimitedEditor() {
+        bench.members(bench.member("s1"), agent("a1", "billing"));
+        assertThat(save(BILLING, job("billing-1", "team=billing"), true))
+                .isInstanceOfSatisfying(
+                        Outcome.Checked.class,
+                        checked -> assertThat(checked.job().definition().tags())
+                                .containsEntry(Member.SERVER_TAG, "false"));
+        save(BILLING, job("billing-1", "team=billing"), false);
+        bench.members(bench.member("s1", Map.of("team", "billing", Member.SERVER_TAG, "true")), agent("a1", "billing"));
+
+        bench.run("billing-1");
+
+        assertThat(bench.executions("billing-1")).extracting(Execution::node).containsExactly("a1");
     }
 
     @Test

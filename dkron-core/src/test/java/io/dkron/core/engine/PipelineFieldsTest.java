@@ -60,7 +60,7 @@ class PipelineFieldsTest {
 
     @Test
     void aLimitedEditorInheritsOnlyIfAllJobsAboveAreVisible() {
-        Team shop = Team.of(bench, "shop", "edit:shop-*");
+        Team shop = Team.of(bench, "shop", "edit@dkron_server=any:shop-*");
         bench.save(Bench.manual("payroll"));
         bench.save(Bench.manual("shop-own"));
         bench.save(job("shop-export", "'parent_job':'payroll'"));

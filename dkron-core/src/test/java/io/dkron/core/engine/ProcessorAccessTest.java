@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ProcessorAccessTest {
-    private static final String LIMITED = "edit:billing-*";
+    private static final String LIMITED = "edit@dkron_server=any:billing-*";
 
     private final Bench bench = Bench.led();
 

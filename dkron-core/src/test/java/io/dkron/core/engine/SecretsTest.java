@@ -157,21 +157,21 @@ class SecretsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "ops-*, edit:ops-*, true",
-        "ops-*, edit:ops-m*, true",
-        "ops-*, edit:ops-mine, true",
-        "*-mine, edit:o*-mine, true",
-        "team=bill*, edit:team=billing, true",
-        "*, edit:team=billing, true",
+        "ops-*, edit@dkron_server=any:ops-*, true",
+        "ops-*, edit@dkron_server=any:ops-m*, true",
+        "ops-*, edit@dkron_server=any:ops-mine, true",
+        "*-mine, edit@dkron_server=any:o*-mine, true",
+        "team=bill*, edit@dkron_server=any:team=billing, true",
+        "*, edit@dkron_server=any:team=billing, true",
         "ops-*, edit, true",
-        "ops-*, edit:team=billing, false",
-        "team=billing, edit:ops-*, false",
-        "ops-*, edit:o*, false",
-        "ops-*, edit:*-mine, false",
-        "ops-mine, edit:ops-*, false",
-        "team=billing, edit:team=*, false",
-        "ops-*, edit:team=billing run:ops-*, false",
-        "ops-*, edit:team=billing edit:ops-other, false"
+        "ops-*, edit@dkron_server=any:team=billing, false",
+        "team=billing, edit@dkron_server=any:ops-*, false",
+        "ops-*, edit@dkron_server=any:o*, false",
+        "ops-*, edit@dkron_server=any:*-mine, false",
+        "ops-mine, edit@dkron_server=any:ops-*, false",
+        "team=billing, edit@dkron_server=any:team=*, false",
+        "ops-*, edit@dkron_server=any:team=billing run:ops-*, false",
+        "ops-*, edit@dkron_server=any:team=billing edit@dkron_server=any:ops-other, false"
     })
     void theGrantOfWhoeverSavesMustLieWithinTheScopeOfTheSecret(String scope, String grants, boolean allowed) {
         set("db", scope);
@@ -182,13 +182,27 @@ class SecretsTest {
     }
 
     @Test
+    void aSecretWithoutAScopeIsClosedToLimitedEditors() {
+        set("db");
+
+        assertThat(saveAs(caller("anna", "edit@dkron_server=any:team=billing"), false))
+                .isInstanceOfSatisfying(
+                        Outcome.Invalid.class,
+                        refusal -> assertThat(refusal.problems().get(0).message())
+                                .endsWith("dkron secret set db --keep-value --caller anna"));
+        assertThat(saveAs(caller("ben", "edit"), false)).isInstanceOf(Outcome.Saved.class);
+    }
+
+    @Test
     void aSecretCanNameItsCallers() {
         for (List<String> scopes : List.of(List.of("ops-*"), List.<String>of())) {
             change("db", Optional.of(new Secret("db", "c2VhbGVk", "k1", scopes, List.of("token:ci"), Bench.START, "")));
             bench.restart(Reason.DOWN);
 
-            assertThat(saveAs(caller("token:ci", "edit:team=billing"), false)).isInstanceOf(Outcome.Saved.class);
-            assertThat(saveAs(caller("ci", "edit:team=billing"), false)).isInstanceOf(Outcome.Invalid.class);
+            assertThat(saveAs(caller("token:ci", "edit@dkron_server=any:team=billing"), false))
+                    .isInstanceOf(Outcome.Saved.class);
+            assertThat(saveAs(caller("ci", "edit@dkron_server=any:team=billing"), false))
+                    .isInstanceOf(Outcome.Invalid.class);
         }
     }
 
@@ -196,7 +210,7 @@ class SecretsTest {
     void aStoredJobKeepsItsSecretButOnlyAnEntitledCallerChangesIt() {
         set("db", "ops-*");
         saveAs(Caller.SYSTEM, false);
-        Caller anna = caller("anna", "edit:team=billing");
+        Caller anna = caller("anna", "edit@dkron_server=any:team=billing");
         Request run = bench.request().by(anna);
         bench.step(new Event.Run(bench.now, run, new JobName("ops-mine"), false));
 

@@ -33,7 +33,9 @@ class SuspensionEscapeTest {
 
     private Request editor() {
         return bench.request()
-                .by(new Caller("anna", List.of(Grant.parse("edit:billing-*").orElseThrow())))
+                .by(new Caller(
+                        "anna",
+                        List.of(Grant.parse("edit@dkron_server=any:billing-*").orElseThrow())))
                 .from(new Origin("anna", "password", "", ""));
     }
 

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 class TeamSharesTest {
     private final Bench bench = Bench.led();
     private final QueueBench queue = new QueueBench(bench);
-    private final Team billing = Team.of(bench, "billing", "edit:billing-*", "work:billing*");
-    private final Team shop = Team.of(bench, "shop", "edit:shop-*", "work:shop");
+    private final Team billing = Team.of(bench, "billing", "edit@dkron_server=any:billing-*", "work:billing*");
+    private final Team shop = Team.of(bench, "shop", "edit@dkron_server=any:shop-*", "work:shop");
 
     TeamSharesTest() {
         bench.settings = bench.settings.within(1 << 20);

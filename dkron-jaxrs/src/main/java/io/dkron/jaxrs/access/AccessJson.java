@@ -86,6 +86,10 @@ final class AccessJson {
                 nodes.isNone() || grants.stream().noneMatch(grant -> grant.role() == Role.ADMIN),
                 "nodes",
                 "must be empty for the role admin, which could lift the limit");
+        problems.unless(
+                nodes.isNone() || grants.stream().noneMatch(grant -> grant.role() == Role.WORK),
+                "nodes",
+                "must be empty for the role work, whose jobs run on no node; give the workers their own token");
         return grants.stream().map(grant -> grant.on(nodes)).toList();
     }
 

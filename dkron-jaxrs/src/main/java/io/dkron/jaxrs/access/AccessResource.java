@@ -5,7 +5,6 @@ import io.dkron.core.access.Account.Kind;
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.NodeLimit;
 import io.dkron.core.access.Role;
-import io.dkron.core.cluster.Member;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
@@ -20,7 +19,6 @@ import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.access.Authentication;
-import io.dkron.server.service.cluster.ClusterService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -49,9 +47,6 @@ public class AccessResource {
 
     @Inject
     private Settings settings;
-
-    @Inject
-    private ClusterService cluster;
 
     /** Makes an admin's token for somebody who can read the node's data directory. */
     @POST
@@ -113,33 +108,14 @@ public class AccessResource {
                         wanted, grants.isPresent() && nodes.isPresent() ? List.of() : stored))
                 .filter(any -> grants.isPresent() || nodes.isPresent());
         return done(
-                        call,
-                        access.saveUser(
-                                () -> Headers.request(call),
-                                name,
-                                password,
-                                changed,
-                                call.caller().name(),
-                                call.identification()))
-                .thenApply(answer -> warned(answer, changed.isPresent() ? wanted : List.of()));
-    }
-
-    /** A job on a server can read its keys, so an editor whose jobs get there is not really limited. */
-    private Response warned(Response answer, List<Grant> grants) {
-        List<String> servers = cluster.members().stream()
-                .filter(member -> member.server() && grants.stream().anyMatch(grant -> grant.isLimitedEditOn(member)))
-                .map(Member::name)
-                .toList();
-        if (servers.isEmpty() || answer.getStatusInfo().getFamily() != Response.Status.Family.SUCCESSFUL) {
-            return answer;
-        }
-        Response.ResponseBuilder warned = Response.fromResponse(answer);
-        Headers.warn(
-                warned,
-                List.of("jobs of this account can run on a server, where they can read the key that makes an admin;"
-                        + " limit the account to other nodes, or set run-jobs: false on "
-                        + String.join(", ", servers)));
-        return warned.build();
+                call,
+                access.saveUser(
+                        () -> Headers.request(call),
+                        name,
+                        password,
+                        changed,
+                        call.caller().name(),
+                        call.identification()));
     }
 
     @DELETE
@@ -182,7 +158,7 @@ public class AccessResource {
                                 grants,
                                 lasts.map(Instant.now().truncatedTo(ChronoUnit.SECONDS)::plus),
                                 call.caller().name())
-                        .thenApply(made -> warned(answer(call, made), grants)));
+                        .thenApply(made -> answer(call, made)));
     }
 
     @DELETE

@@ -169,8 +169,9 @@ public final class OutcomeMapper {
 
     private static String requiredTags(Call call) {
         String tags = call.caller().grants().stream()
-                .filter(grant -> grant.role() == Role.EDIT && !grant.nodes().isNone())
-                .map(grant -> grant.nodes().text(" and "))
+                .filter(grant ->
+                        grant.role() == Role.EDIT && !grant.nodes().required().isNone())
+                .map(grant -> grant.nodes().required().text(" and "))
                 .distinct()
                 .collect(Collectors.joining(", or "));
         return tags.isEmpty() ? "" : " Your role is limited to nodes: the job must have the tags " + tags + ".";

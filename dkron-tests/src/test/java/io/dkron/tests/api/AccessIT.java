@@ -159,7 +159,11 @@ class AccessIT {
     @Test
     void aTokenForSomeJobsSeesAndChangesThoseAlone() {
         newToken("billing", "edit:team=billing");
-        String billing = newToken("billing-2", "edit:team=billing");
+        String billing = token(as(
+                "admin",
+                "POST",
+                "/v1/tokens",
+                "{\"name\":\"billing-2\",\"grants\":[\"edit:team=billing\"],\"nodes\":{\"dkron_server\":\"any\"}}"));
         String job = "{\"name\":\"%s\",\"schedule\":\"@manually\",\"executor\":\"shell\","
                 + "\"executor_config\":{\"command\":\"true\"},\"metadata\":{\"team\":\"%s\"}}";
         assertThat(as("edit", "POST", "/v1/jobs", String.format(job, "access-sales", "sales"))

@@ -37,7 +37,8 @@ class DryRunIT {
 
     private String token(String grants) {
         created.add("/v1/tokens/dry");
-        return expect(201, admin, "POST", "/v1/tokens", "{'name':'dry','grants':[" + grants + "]}")
+        String nodes = grants.contains("edit:") ? ",'nodes':{'dkron_server':'any'}" : "";
+        return expect(201, admin, "POST", "/v1/tokens", "{'name':'dry','grants':[" + grants + "]" + nodes + "}")
                 .json()
                 .path("token")
                 .asText();

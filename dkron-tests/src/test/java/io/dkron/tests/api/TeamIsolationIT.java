@@ -24,6 +24,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock(LoginServer.ONE_AT_A_TIME)
 @Tag("short")
 class TeamIsolationIT {
+    private static final String ON_SERVERS = "'nodes':{'dkron_server':'any'}";
+
     private static final String HIDDEN = "iso-merger";
 
     private final String admin = LoginServer.admin();
@@ -76,7 +78,7 @@ class TeamIsolationIT {
 
     @Test
     void aTeamListsItsOwnBackfillsAndCannotLiftAnAdminsSuspension() {
-        String team = token("iso-filler", "'grants':['edit:team=fill']");
+        String team = token("iso-filler", "'grants':['edit:team=fill']," + ON_SERVERS);
         expect(201, save(team, "iso-fill", "fill", ""));
         expect(201, save(admin, "iso-foreign", "other", ""));
         String suspension = "/v1/suspensions/"
@@ -105,7 +107,7 @@ class TeamIsolationIT {
 
     @Test
     void noAnswerNamesAHiddenJob() {
-        String team = token("iso-reader", "'grants':['edit:team=iso']");
+        String team = token("iso-reader", "'grants':['edit:team=iso']," + ON_SERVERS);
         expect(201, as(admin, "PUT", "/v1/calendars/iso", "{}"));
         created.add("/v1/calendars/iso");
         expect(201, save(team, "iso-first", "iso", ""));
@@ -148,7 +150,7 @@ class TeamIsolationIT {
 
     @Test
     void aChainRunShowsAndResumesOnlyWhatTheCallerMay() {
-        String team = token("iso-chains", "'grants':['edit:team=iso']");
+        String team = token("iso-chains", "'grants':['edit:team=iso']," + ON_SERVERS);
         String stranger = token("iso-outsider", "'grants':['run:team=nobody']");
         expect(201, save(admin, HIDDEN + "-root", "other", ""));
         expect(201, save(admin, "iso-follower", "iso", "'needs':[{'job':'" + HIDDEN + "-root'}]"));
@@ -181,7 +183,7 @@ class TeamIsolationIT {
 
     @Test
     void aBackfillWhoseHiddenFollowerFailedIsNoSuccessAndShowsNothingOfIt() {
-        String team = token("iso-steps", "'grants':['edit:team=iso']");
+        String team = token("iso-steps", "'grants':['edit:team=iso']," + ON_SERVERS);
         String writes = "'executor_config':{'shell':'true','command':'echo rows=7 >> $DKRON_RESULT; exit %d'}";
         expect(201, save(admin, "iso-first", "iso", writes.formatted(0)));
         expect(201, save(admin, HIDDEN + "-step", "other", writes.formatted(1) + ",'parent_job':'iso-first'"));
@@ -222,7 +224,7 @@ class TeamIsolationIT {
 
     @Test
     void aRepeatedRequestDoesNotShowAJobThatWentToAnotherTeam() {
-        String team = token("iso-repeater", "'grants':['edit:team=iso']");
+        String team = token("iso-repeater", "'grants':['edit:team=iso']," + ON_SERVERS);
         expect(201, save(team, "iso-moved", "iso", ""));
         expect(200, as(team, "DELETE", "/v1/jobs/iso-moved", ""));
         expect(201, save(team, "iso-moved", "iso", "", "Idempotency-Key", "moved"));
@@ -237,7 +239,7 @@ class TeamIsolationIT {
 
     @Test
     void aSecretIsForGrantsWithinItsScopeAndForTheCallersThatItNames() {
-        String team = token("iso-secret", "'grants':['edit:team=iso']");
+        String team = token("iso-secret", "'grants':['edit:team=iso']," + ON_SERVERS);
         String uses = "'executor_config':{'command':'true','env_secrets':'P=iso-db'}";
         expect(204, as(admin, "PUT", "/v1/secrets/iso-db", "{'value':'of-ops','jobs':['iso-ops-*']}"));
         created.add("/v1/secrets/iso-db");
@@ -287,23 +289,34 @@ class TeamIsolationIT {
     }
 
     @Test
-    void aLimitedEditorWhoseJobsReachAServerGetsAWarning() {
-        assertThat(createToken("iso-1", "'grants':['edit:iso-*']").header("Warning"))
-                .hasValueSatisfying(warning -> assertThat(warning).contains("run-jobs: false"));
-        assertThat(createToken("iso-2", "'grants':['edit'],'nodes':{'dc':'dc1'}")
-                        .header("Warning"))
-                .isPresent();
-        assertThat(expect(201, createToken("iso-3", "'grants':['edit:iso-*'],'nodes':{'team':'iso'}"))
-                        .header("Warning"))
-                .isEmpty();
-        assertThat(expect(201, createToken("iso-4", "'grants':['run:iso-*']")).header("Warning"))
-                .isEmpty();
+    void noWayToSaveTakesTheJobOfALimitedEditorToTheServer() {
+        String team = token("iso-closed", "'grants':['edit:team=iso']");
+        expect(201, save(admin, "iso-stored", "iso", ""));
+        String path = "/v1/jobs/iso-stored";
+        String revision =
+                as(team, "GET", path + "/revisions", "").json().at("/0/id").asText();
+
+        Stream.of(
+                        save(team, "iso-new", "iso", ""),
+                        as(team, "PUT", path, job("iso-stored", "iso", "")),
+                        as(team, "PATCH", path, "{'owner':'me'}"),
+                        as(team, "POST", path + "/revisions/" + revision + "/restore", ""))
+                .forEach(answer -> assertThat(expect(400, answer).text())
+                        .contains("dkron token add iso-closed", "--nodes dkron_server=any"));
+        expect(200, as(team, "POST", path + "/run", ""));
+        expect(200, as(team, "POST", path + "/toggle", ""));
+        assertThat(expect(200, as(team, "PATCH", path, "{'tags':{'team':'iso'}}"))
+                        .json()
+                        .at("/tags/dkron_server")
+                        .asText())
+                .isEqualTo("false");
     }
 
     @Test
     void anInvalidLimitIsRefused() {
         Stream.of(
                         "'grants':['admin'],'nodes':{'team':'iso'}",
+                        "'grants':['work:iso'],'nodes':{'team':'iso'}",
                         "'grants':['edit'],'nodes':{'team':'iso:1'}",
                         "'grants':['edit'],'nodes':{'team':''}",
                         "'grants':['edit'],'nodes':{'team':null}",
@@ -322,8 +335,8 @@ class TeamIsolationIT {
         expect(400, as(admin, "PUT", "/v1/users/iso-anna", "{'grants':['admin']}"));
 
         assertThat(dkron("", "user list").output()).contains("edit:iso-* on nodes team=iso");
-        assertThat(dkron("", "user change iso-anna --all-nodes").output())
-                .contains("warning: jobs of this account can run on a server");
+        dkron("", "user change iso-anna --all-nodes");
+        assertThat(dkron("", "user list").output()).doesNotContain("edit:iso-* on nodes");
     }
 
     @Test
@@ -339,8 +352,8 @@ class TeamIsolationIT {
 
     @Test
     void p44OnlyItsTeamSeesAndCancelsTheRunOfADeletedJobThatHoldsAPool(@TempDir Path folder) {
-        String owner = token("iso-owner", "'grants':['edit:team=gone']");
-        String other = token("iso-waiter", "'grants':['edit:team=iso']");
+        String owner = token("iso-owner", "'grants':['edit:team=gone']," + ON_SERVERS);
+        String other = token("iso-waiter", "'grants':['edit:team=iso']," + ON_SERVERS);
         expect(201, as(admin, "PUT", "/v1/pools/iso", "{'slots':1}"));
         created.add("/v1/pools/iso");
         Path started = folder.resolve("started");

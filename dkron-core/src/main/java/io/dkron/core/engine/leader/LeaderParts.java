@@ -53,6 +53,7 @@ import io.dkron.core.engine.request.Requests;
 import io.dkron.core.engine.request.RunRequests;
 import io.dkron.core.engine.request.SecretHooks;
 import io.dkron.core.engine.request.SenderChecker;
+import io.dkron.core.engine.request.ServerSaveRule;
 import io.dkron.core.engine.request.SuspensionRequests;
 import io.dkron.core.engine.run.BlockedWorkRule;
 import io.dkron.core.engine.run.ChainTimeoutEnforcer;
@@ -309,6 +310,7 @@ final class LeaderParts {
                 sizes,
                 records,
                 recordRequests,
+                new ServerSaveRule(members),
                 registry,
                 changes,
                 takeover,
@@ -327,6 +329,7 @@ final class LeaderParts {
             SizeLimits sizes,
             ManagedRecords records,
             RecordRequests recordRequests,
+            ServerSaveRule servers,
             BackfillRegistry registry,
             ChangeLog changes,
             Takeover takeover,
@@ -357,7 +360,7 @@ final class LeaderParts {
                         removal,
                         changes,
                         tasks)
-                .register(handlers, recordRequests);
+                .register(handlers, recordRequests, servers);
         new ChainRunRequests(replies, jobs, chains.resumer(), chains.joinHolds(), changes, commits).register(handlers);
         new ChainRunCanceller(jobs, commits, runs, admission, chains, changes).register(handlers);
         new RunRequests(replies, jobs, commits, sizes, admission, retention, outbox, changes).register(handlers);

@@ -26,6 +26,7 @@ import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.problem.Problem;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -72,11 +73,14 @@ public final class JobRequests {
     }
 
     /** @param records says what a job refers to, but cannot have */
-    public void register(CommandHandlers handlers, RecordRequests records) {
+    public void register(CommandHandlers handlers, RecordRequests records, ServerSaveRule servers) {
         handlers.on(Event.Save.class, command -> {
-            List<Problem> missing =
-                    records.problems(command.definition(), command.request().caller());
-            return missing.isEmpty() ? save(command) : new Outcome.Invalid(missing);
+            Caller caller = command.request().caller();
+            List<Problem> problems = new ArrayList<>(records.problems(command.definition(), caller));
+            servers.problem(command.definition(), caller).ifPresent(problems::add);
+            return problems.isEmpty()
+                    ? save(command, servers.confined(command.definition(), caller))
+                    : new Outcome.Invalid(problems);
         });
         handlers.on(
                 Event.Restore.class,
@@ -90,23 +94,23 @@ public final class JobRequests {
     }
 
     /** Saves a job, and runs it at once where that is asked. */
-    private Outcome save(Event.Save event) {
+    private Outcome save(Event.Save event, JobDefinition job) {
         Optional<Outcome> refused = saving.refuse(
-                        event.definition(),
+                        job,
                         event.unlessStored(),
                         event.condition(),
                         event.request().caller())
-                .or(() -> tasks.refuseSave(event.definition()));
+                .or(() -> tasks.refuseSave(job));
         if (refused.isPresent()) {
             return refused.get();
         }
-        boolean created = jobs.find(event.definition().name()).isEmpty();
+        boolean created = jobs.find(job.name()).isEmpty();
         if (event.dryRun()) {
-            return new Outcome.Checked(saving.preview(event.definition(), event.now()), created);
+            return new Outcome.Checked(saving.preview(job, event.now()), created);
         }
-        JobEntry entry = saving.save(event.definition(), event.now(), changes.of(event));
+        JobEntry entry = saving.save(job, event.now(), changes.of(event));
         OptionalLong group = OptionalLong.empty();
-        if (event.run() && !event.definition().disabled()) {
+        if (event.run() && !job.disabled()) {
             AdmissionResult result =
                     admission.submit(entry, RunRequests.requested(event, entry, Trigger.CREATE), event.now());
             if (result instanceof AdmissionResult.Queued queued) {

@@ -85,6 +85,11 @@ public final class SecretHooks implements RecordHooks<Secret> {
         }
         // A caller who may not edit the job only validates it, for somebody else to save.
         if (caller.may(Role.EDIT, job) && !secret.isAvailableTo(caller, job)) {
+            if (secret.jobs().isEmpty() && secret.callers().isEmpty()) {
+                return Optional.of("the secret " + name + " is not available to " + caller.name()
+                        + ", since it has no scope; an admin can allow it by: dkron secret set " + name
+                        + " --keep-value --caller " + ServerSaveRule.quoted(caller.name()));
+            }
             return Optional.of("the secret " + name + " is not available to " + caller.name()
                     + ", whose grant does not lie within its scope; an admin can add this name to its callers");
         }

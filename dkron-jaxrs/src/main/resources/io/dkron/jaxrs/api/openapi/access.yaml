@@ -194,7 +194,8 @@ paths:
                   type: object
                   additionalProperties: {type: string}
                   description: >-
-                    tags that each job must have which the account saves; an empty object for no limit. Not for admins;
+                    tags that each job must have which the account saves; an empty object for no limit. Not for admin or work.
+                    dkron_server: any is no such tag, but lets the jobs of a limited editor run on servers;
                     409 needs-upgrade while an older server is in the cluster
                 expires_in: {type: string, description: a duration such as 720h; without it the token does not expire}
       responses:
@@ -249,7 +250,8 @@ paths:
                   type: object
                   additionalProperties: {type: string}
                   description: >-
-                    tags that each job must have which the account saves; an empty object for no limit. Not for admins;
+                    tags that each job must have which the account saves; an empty object for no limit. Not for admin or work.
+                    dkron_server: any is no such tag, but lets the jobs of a limited editor run on servers;
                     409 needs-upgrade while an older server is in the cluster
       responses:
         '204': {description: stored}
