@@ -14,6 +14,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.task.BulkChange;
+import io.dkron.core.task.ShownFailures;
 import io.dkron.core.task.TaskRequest;
 import io.dkron.core.task.TaskRequestJson;
 import io.dkron.core.worker.WorkerRequest;
@@ -284,6 +285,25 @@ public final class CommandTypes {
                                     request,
                                     new JobName(Json.text(in, "job")),
                                     TaskRequestJson.request(Json.object(in.get("wanted"))))),
+            repeatable(Event.ChangeFailedTasks.class) // the job's totals know the requests
+                    .needs(Role.RUN)
+                    .forJob(Event.ChangeFailedTasks::job)
+                    .dependsOn(change -> Stream.empty())
+                    .sentAs(
+                            "change-failed-tasks",
+                            change -> Map.of(
+                                    "job",
+                                    change.job().value(),
+                                    "retry",
+                                    change.retry(),
+                                    "shown",
+                                    change.shown().text()),
+                            (now, request, in) -> new Event.ChangeFailedTasks(
+                                    now,
+                                    request,
+                                    new JobName(Json.text(in, "job")),
+                                    (Boolean) in.get("retry"),
+                                    ShownFailures.parse(Json.text(in, "shown")).orElseThrow())),
             repeatable(Event.Note.class).dependsOn(note -> Stream.empty()).sentInOwnMessage(),
             repeatable(Event.Work.class)
                     .needs(work -> work.work().kind() == WorkerRequest.Kind.DESCRIBE ? Role.READ : Role.WORK)

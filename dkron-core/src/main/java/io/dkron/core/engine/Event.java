@@ -31,6 +31,7 @@ import io.dkron.core.outcome.OutcomeEntry;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.Page;
+import io.dkron.core.task.ShownFailures;
 import io.dkron.core.task.TaskRequest;
 import io.dkron.core.worker.WorkerCall;
 import io.dkron.core.worker.WorkerRequest;
@@ -788,6 +789,23 @@ public sealed interface Event {
         @Override
         public String toString() {
             return "ChangeTasks[" + job + ", request " + request.id() + "]";
+        }
+    }
+
+    /**
+     * Retries or discards the failed tasks that the caller was shown, and no later ones. It is no {@link ChangeTasks}, so that an
+     * older leader refuses it instead of changing them all.
+     */
+    record ChangeFailedTasks(Instant now, Request request, JobName job, boolean retry, ShownFailures shown)
+            implements Command {
+        @Override
+        public Set<Feature> features() {
+            return Set.of(Feature.TASKS);
+        }
+
+        @Override
+        public String toString() {
+            return "ChangeFailedTasks[" + job + ", request " + request.id() + "]";
         }
     }
 }

@@ -86,7 +86,7 @@ public enum ComputedField implements JobProperty {
             case LAST_ERROR ->
                 Optional.of(Comparator.comparing(job -> job.state().lastError().orElse(Instant.MIN)));
             case STATUS ->
-                Optional.of(Comparator.comparing(job -> job.state().status().text()));
+                Optional.of(Comparator.comparing(job -> JobHealth.status(job).text()));
             case NEXT ->
                 Optional.of(Comparator.comparing(job -> job.state().next().orElse(Instant.MIN)));
             case MISSED_COUNT ->

@@ -12,16 +12,55 @@ public final class JobHealth {
 
     private JobHealth() {}
 
-    /** Whether the job is enabled and its last result is a failure on any node. A cancelled run is no result. */
+    /** Whether the job is enabled, and has failed tasks or a last result that is a failure of its own. */
     public static boolean isFailing(Job job) {
-        List<RecentGroup> recent = job.state().recent();
+        JobState state = job.state();
+        return !job.definition().disabledOrRetired()
+                && (state.tasks().failedSince().isPresent()
+                        || lastFailure(state)
+                                .filter(run -> !isTaskAttempt(state, run))
+                                .isPresent());
+    }
+
+    /** Whether the job is enabled and its last result is a failure on any node, whatever became of its tasks. */
+    public static boolean hasLastRunFailed(Job job) {
+        return !job.definition().disabledOrRetired() && lastFailure(job.state()).isPresent();
+    }
+
+    /** The last result, if it is a failure. A cancelled run is no result. */
+    private static Optional<RecentGroup> lastFailure(JobState state) {
+        List<RecentGroup> recent = state.recent();
         for (int i = recent.size() - 1; i >= 0; i--) { // no stream: the metrics ask this of every job
             JobStatus status = recent.get(i).status();
             if (status != JobStatus.RUNNING && status != JobStatus.CANCELLED) {
-                return status != JobStatus.SUCCESS && !job.definition().disabledOrRetired();
+                return status == JobStatus.SUCCESS ? Optional.empty() : Optional.of(recent.get(i));
             }
         }
-        return false;
+        return Optional.empty();
+    }
+
+    private static boolean isTaskAttempt(JobState state, RecentGroup run) {
+        return run.group() <= state.tasks().lastAttempt();
+    }
+
+    /** The status that clients see. */
+    public static JobStatus status(Job job) {
+        return judged(job.state(), job.state().status());
+    }
+
+    /**
+     * What the result of the job's last run counts as, given its tasks. A failed attempt counts only while its task is
+     * failed; otherwise the task will run again, or somebody has discarded it.
+     */
+    public static JobStatus judged(JobState state, JobStatus last) {
+        if (state.tasks().failedSince().isPresent()) {
+            return JobStatus.FAILED;
+        }
+        if (last == JobStatus.FAILED
+                && lastFailure(state).filter(run -> isTaskAttempt(state, run)).isPresent()) {
+            return state.lastSuccess().isPresent() ? JobStatus.SUCCESS : JobStatus.CANCELLED;
+        }
+        return last;
     }
 
     /** The newest record of missed runs. */

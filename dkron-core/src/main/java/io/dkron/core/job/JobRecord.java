@@ -50,7 +50,9 @@ final class JobRecord {
             "tally",
             "watch",
             "former_schedules",
-            "pinned_runs");
+            "pinned_runs",
+            "tasks_failed_since",
+            "last_task_attempt");
 
     private static final String PACKED = "packed_";
     private static final Set<String> KNOWN = known();
@@ -109,6 +111,10 @@ final class JobRecord {
                 json.endObject();
             });
             json.endArray();
+        }
+        s.tasks().failedSince().ifPresent(t -> json.time("tasks_failed_since", t));
+        if (s.tasks().lastAttempt() != 0) {
+            json.number("last_task_attempt", s.tasks().lastAttempt());
         }
         groups(json, "recent", s.recent(), packed);
         groups(json, "reruns", s.reruns(), packed);
@@ -193,7 +199,14 @@ final class JobRecord {
                 in.object("watch").map(JobWatch::read).orElse(JobWatch.NONE),
                 in.list("former_schedules").stream().map(FormerSchedule::read).toList(),
                 in.list("pinned_runs").stream().map(JobRecord::pinnedRun).toList(),
+                taskHealth(in),
                 unknown);
+    }
+
+    private static TaskHealth taskHealth(JsonFields in) {
+        TaskHealth read =
+                new TaskHealth(in.time("tasks_failed_since"), in.integer("last_task_attempt", 0, Long.MAX_VALUE, 0));
+        return read.equals(TaskHealth.NONE) ? TaskHealth.NONE : read; // most jobs share it
     }
 
     private static PinnedRun pinnedRun(Object stored) {

@@ -38,6 +38,7 @@ import java.util.stream.Stream;
  * @param skippedCount number of firings skipped by {@code forbid}
  * @param formerSchedules oldest first; kept only for a first job above a join by period or round
  * @param pinned the runs that the last edit of its calendars or day rules would have repeated or lost
+ * @param tasks see {@link TaskHealth}
  * @param unknown fields of the stored record that this version does not know, as JSON by name; they are kept when the
  *     job is stored again
  */
@@ -70,6 +71,7 @@ public record JobState(
         JobWatch watch,
         List<FormerSchedule> formerSchedules,
         List<PinnedRun> pinned,
+        TaskHealth tasks,
         SortedMap<String, String> unknown) {
     /** How many groups each list keeps. */
     public static final int MAX_RECENT = 20;
@@ -130,6 +132,7 @@ public record JobState(
                 JobWatch.NONE,
                 List.of(),
                 List.of(),
+                TaskHealth.NONE,
                 Collections.emptySortedMap());
     }
 
@@ -190,6 +193,7 @@ public record JobState(
         private JobWatch watch;
         private List<FormerSchedule> formerSchedules;
         private List<PinnedRun> pinned;
+        private TaskHealth tasks;
         private final SortedMap<String, String> unknown;
 
         private Builder(JobState from) {
@@ -221,6 +225,7 @@ public record JobState(
             watch = from.watch;
             formerSchedules = from.formerSchedules;
             pinned = from.pinned;
+            tasks = from.tasks;
             unknown = from.unknown;
         }
 
@@ -378,6 +383,16 @@ public record JobState(
             return this;
         }
 
+        public Builder tasksFailedSince(Optional<Instant> value) {
+            tasks = new TaskHealth(value, tasks.lastAttempt());
+            return this;
+        }
+
+        public Builder lastTaskAttempt(long group) {
+            tasks = new TaskHealth(tasks.failedSince(), group);
+            return this;
+        }
+
         public JobState build() {
             return new JobState(
                     uid,
@@ -408,6 +423,7 @@ public record JobState(
                     watch,
                     formerSchedules,
                     pinned,
+                    tasks,
                     unknown);
         }
     }

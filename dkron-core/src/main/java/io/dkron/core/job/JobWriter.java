@@ -80,7 +80,7 @@ final class JobWriter {
             case LAST_SUCCESS -> last(json, name, state.lastSuccess(), profile);
             case LAST_ERROR -> last(json, name, state.lastError(), profile);
             case DEPENDENT_JOBS -> json.textsOrNull(name, dependents);
-            case STATUS -> json.text(name, state.status().text());
+            case STATUS -> json.text(name, (profile == Profile.STORE ? state.status() : JobHealth.status(job)).text());
             case NEXT -> json.timeOrZero(name, state.next());
             case MISSED_COUNT -> json.number(name, state.missedCount());
             case SKIPPED_COUNT -> json.number(name, state.skippedCount());

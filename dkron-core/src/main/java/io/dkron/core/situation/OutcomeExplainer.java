@@ -31,6 +31,17 @@ record OutcomeExplainer(JobFacts facts, TimeFormatter times) {
     Optional<SituationReason> ofLastResult(Job job) {
         Optional<RecentGroup> last = JobFacts.lastResult(job);
         JobStatus status = last.map(RecentGroup::status).orElse(job.state().status()); // migrated jobs have only that
+        Optional<Instant> failedSince = job.state().tasks().failedSince();
+        JobStatus judged = JobHealth.judged(job.state(), status);
+        if (failedSince.isPresent()) {
+            return Optional.of(new SituationReason(SituationState.FAILED, "It has failed tasks.")
+                    .with("since", failedSince.get())
+                    .withAdvice("Retry or discard them: dkron task list " + MessageText.argument(job.name())
+                            + " --state failed"));
+        } else if (judged != status) {
+            return Optional.of(new SituationReason(
+                    SituationState.of(judged), "The last attempt of a task failed, but no task needs a decision."));
+        }
         if (status == JobStatus.NONE || status == JobStatus.RUNNING) {
             return Optional.empty();
         }

@@ -64,7 +64,7 @@ final class StepExplainer {
         failures = new AncestorFold<>(
                 facts,
                 facts::regularParents,
-                job -> Optional.of(job).filter(JobHealth::isFailing),
+                job -> Optional.of(job).filter(JobHealth::hasLastRunFailed),
                 BinaryOperator.maxBy(Comparator.comparing(JobFacts::lastStart)));
         held = new AncestorFold<>(
                 facts,
@@ -243,7 +243,7 @@ final class StepExplainer {
                 .filter(step.reason().parents()::contains)
                 .filter(name -> facts.jobs()
                         .apply(name)
-                        .filter(parent -> JobHealth.isFailing(parent)
+                        .filter(parent -> JobHealth.hasLastRunFailed(parent)
                                 && parent.state().live().isEmpty()
                                 && JobFacts.lastStart(parent).isAfter(JobFacts.lastStart(job)))
                         .isPresent())

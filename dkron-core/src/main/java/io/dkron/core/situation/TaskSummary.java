@@ -1,6 +1,7 @@
 package io.dkron.core.situation;
 
 import io.dkron.core.json.JsonOut;
+import io.dkron.core.task.ShownFailures;
 import io.dkron.core.task.TaskState;
 import io.dkron.core.task.TaskTotals;
 import java.time.Instant;
@@ -41,6 +42,7 @@ public record TaskSummary(TaskTotals totals, Optional<Long> due, Optional<Instan
     void write(JsonOut json) {
         json.startObject().text("message", message());
         OPEN.forEach(state -> json.number(state.text(), totals.count(state)));
+        ShownFailures.of(totals).ifPresent(shown -> json.text("failures", shown.text()));
         due.ifPresent(count -> json.number("due", count.longValue()));
         json.number("held", totals.held()).timeOrNull("first_due_at", firstDue).endObject();
     }

@@ -171,7 +171,8 @@ public final class TaskJson {
                 .put("unreported", totals.digest().failures())
                 .put("unreported_since", totals.digest().since())
                 .put("unreported_key", totals.digest().lastKey())
-                .put("reported_at", totals.digest().sentAt());
+                .put("reported_at", totals.digest().sentAt())
+                .put("failed_before", totals.failedBefore());
         if (totals.dropped().count() > 0) {
             json.put("dropped", totals.dropped().count())
                     .put("dropped_at", totals.dropped().lastAt());
@@ -202,7 +203,8 @@ public final class TaskJson {
                         in.time("reported_at").orElseThrow()),
                 requests(in),
                 new TaskTotals.Dropped(
-                        in.number("dropped"), in.time("dropped_at").orElse(Instant.EPOCH)));
+                        in.number("dropped"), in.time("dropped_at").orElse(Instant.EPOCH)),
+                in.time("failed_before"));
     }
 
     /** A task in the API, without its parameters and payload. */

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param bulk the change of many tasks that is under way
  * @param bulkRequests the last requests for such changes. A repeated one would also hit the tasks that came since
  * @param dropped the failed tasks that were deleted because the job had too many
+ * @param failedBefore all failed tasks have an earlier time, and no later failure will. An older leader drops it
  */
 public record TaskTotals(
         JobName job,
@@ -33,7 +34,8 @@ public record TaskTotals(
         Optional<Bulk> bulk,
         Digest digest,
         TaskRequestLog bulkRequests,
-        Dropped dropped) {
+        Dropped dropped,
+        Optional<Instant> failedBefore) {
 
     /** @param at failures from this time on are not meant */
     public record Bulk(BulkChange change, Instant at) {}
@@ -78,7 +80,8 @@ public record TaskTotals(
                 Optional.empty(),
                 Digest.NONE,
                 TaskRequestLog.EMPTY,
-                Dropped.NONE);
+                Dropped.NONE,
+                Optional.empty());
     }
 
     public long count(TaskState state) {
@@ -131,7 +134,8 @@ public record TaskTotals(
                 bulk,
                 digest,
                 bulkRequests,
-                dropped);
+                dropped,
+                failedBefore);
     }
 
     /** With all scheduled tasks held. A bulk change was decided without knowing of that. */
@@ -149,7 +153,8 @@ public record TaskTotals(
                 Optional.empty(),
                 digest,
                 TaskRequestLog.EMPTY,
-                dropped);
+                dropped,
+                failedBefore);
     }
 
     public TaskTotals withSequenceUsed() {
@@ -166,7 +171,8 @@ public record TaskTotals(
                 bulk,
                 digest,
                 bulkRequests,
-                dropped);
+                dropped,
+                failedBefore);
     }
 
     public TaskTotals withNextStart(Instant at) {
@@ -183,7 +189,8 @@ public record TaskTotals(
                 bulk,
                 digest,
                 bulkRequests,
-                dropped);
+                dropped,
+                failedBefore);
     }
 
     public TaskTotals withBulk(Optional<Bulk> value) {
@@ -200,7 +207,8 @@ public record TaskTotals(
                 value,
                 digest,
                 bulkRequests,
-                dropped);
+                dropped,
+                failedBefore);
     }
 
     public TaskTotals withDigest(Digest value) {
@@ -217,7 +225,8 @@ public record TaskTotals(
                 bulk,
                 value,
                 bulkRequests,
-                dropped);
+                dropped,
+                failedBefore);
     }
 
     public TaskTotals withBulkRequests(TaskRequestLog value) {
@@ -234,7 +243,8 @@ public record TaskTotals(
                 bulk,
                 digest,
                 value,
-                dropped);
+                dropped,
+                failedBefore);
     }
 
     public TaskTotals withDropped(Dropped value) {
@@ -251,7 +261,31 @@ public record TaskTotals(
                 bulk,
                 digest,
                 bulkRequests,
-                value);
+                value,
+                failedBefore);
+    }
+
+    public TaskTotals withFailedBefore(Instant value) {
+        return new TaskTotals(
+                job,
+                jobUid,
+                nextSequence,
+                epoch,
+                restored,
+                counts,
+                held,
+                payloadBytes,
+                nextStart,
+                bulk,
+                digest,
+                bulkRequests,
+                dropped,
+                Optional.of(value));
+    }
+
+    /** The time of a task that fails now. It is later than that of all others, whatever the clock says. */
+    public Instant nextFailureAt(Instant now) {
+        return failedBefore.filter(now::isBefore).orElse(now);
     }
 
     public boolean isUnderWay(BulkChange change) {

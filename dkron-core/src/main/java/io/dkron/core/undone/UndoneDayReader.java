@@ -122,7 +122,7 @@ public final class UndoneDayReader {
     }
 
     private static boolean isInFailingStreak(Job job, long group) {
-        return JobHealth.isFailing(job)
+        return JobHealth.hasLastRunFailed(job)
                 && job.state().reruns().stream().map(RecentGroup::group).noneMatch(rerun -> rerun == group)
                 && job.state()
                         .lastSuccess()

@@ -42,6 +42,7 @@ import io.dkron.core.queue.Pool;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.secret.Secret;
 import io.dkron.core.task.BulkChange;
+import io.dkron.core.task.ShownFailures;
 import io.dkron.core.task.TaskPayload;
 import io.dkron.core.task.TaskRequest;
 import io.dkron.core.task.TaskSpec;
@@ -154,6 +155,7 @@ public final class EngineSamples {
                 new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Add(tasks(), true)),
                 new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Cancel("order-17")),
                 new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Retry("order-17")),
+                new Event.ChangeFailedTasks(NOW, REQUEST, JOB, true, new ShownFailures("0123456789abcdef", NOW, 2)),
                 new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.RunNow("order-17")),
                 new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Bulk(BulkChange.CANCEL_HELD)),
                 new Event.DeleteExecutions(NOW, REQUEST, JOB),

@@ -34,8 +34,11 @@ import io.dkron.core.queue.Pool;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.secret.Secret;
 import io.dkron.core.task.BulkChange;
+import io.dkron.core.task.ShownFailures;
+import io.dkron.core.task.TaskNames;
 import io.dkron.core.task.TaskRequest;
 import io.dkron.core.task.TaskSpec;
+import io.dkron.core.task.TaskTotals;
 import io.dkron.core.time.InputLimits;
 import io.dkron.core.worker.WorkerRequest;
 import java.time.Instant;
@@ -269,6 +272,18 @@ final class ExtremeCommands {
             changeTasks(b, job, new TaskRequest.Retry(Json.text(in, "key")));
             changeTasks(b, job, new TaskRequest.RunNow(Json.text(in, "key")));
             changeTasks(b, job, new TaskRequest.Cancel(Json.text(in, "key")));
+        });
+        repeat("change shown failures", List.of("0", "8999999999999999999"), (b, nanos) -> {
+            JobName job = b.newJob("{'tasks':{'parallel':1}}");
+            addTask(b, job, Map.of("partition", "a"));
+            b.fail(job);
+            String name = TaskNames.of(b.bench.job(job.value()).state().uid()).totals();
+            TaskTotals totals = StoredKinds.TASK_TOTALS
+                    .find(b.bench.store, b.bench.layout.keys(), name)
+                    .orElseThrow();
+            ShownFailures shown = ShownFailures.parse(ShownFailures.originOf(totals) + "-" + nanos + "-1")
+                    .orElseThrow();
+            b.send(new Event.ChangeFailedTasks(b.now(), b.request(), job, true, shown));
         });
         repeat("change many tasks", List.of(BulkChange.values()), (b, change) -> {
             JobName job = b.newJob("{'tasks':{'parallel':1}}");

@@ -61,7 +61,7 @@ class ToStringTest {
             Origin.login Poll.cancelling Poll.running Processed.errors ReadOutput.run StepReason.code Subject.headline
             Used.token WorkerRequest.app WorkerRequest.worker Follow.after KeyQuota.holder Notified.backlog
             FeatureHold.servers SuspensionHolds.scope NotRepeatable.execution StepReason.note
-            StartBackfill.continues Deployment.taskMethods
+            StartBackfill.continues Deployment.taskMethods ShownFailures.origin
             """.split("\\s+"));
 
     private static final JobDefinition JOB = Bench.manual("a")

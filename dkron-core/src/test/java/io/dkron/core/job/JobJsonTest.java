@@ -726,6 +726,7 @@ class JobJsonTest {
                     time().map(at -> new FormerSchedule("0 0 2 * * *", "Asia/Tokyo", Instant.EPOCH, at)).stream()
                             .toList(),
                     time().map(at -> new PinnedRun(at, time())).stream().toList(),
+                    new TaskHealth(time(), random.nextInt(3)),
                     java.util.Collections.emptySortedMap());
         }
 

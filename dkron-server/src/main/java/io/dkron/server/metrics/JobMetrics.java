@@ -137,7 +137,7 @@ public final class JobMetrics {
                 (job, runs) -> job.state().lastSuccess().flatMap(time -> number(time.getEpochSecond())));
         each.add(
                 "failing",
-                "1 while the job is enabled and its last run group that was not cancelled has failed.",
+                "1 while the job is enabled, and has failed tasks or its last run group that was not cancelled has failed.",
                 (job, runs) -> number(JobHealth.isFailing(job) ? 1 : 0));
         each.add(
                 "missed",

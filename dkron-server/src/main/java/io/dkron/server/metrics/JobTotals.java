@@ -38,7 +38,11 @@ final class JobTotals {
     }
 
     void write(MetricSet out) {
-        out.single(GAUGE, "dkron_jobs_failing", "Enabled jobs whose last result is a failure.", failing);
+        out.single(
+                GAUGE,
+                "dkron_jobs_failing",
+                "Enabled jobs that have failed tasks, or whose last result is a failure.",
+                failing);
         out.single(GAUGE, "dkron_jobs_missed", "Enabled jobs that have not run since they missed a run.", missed);
         out.metric(GAUGE, "dkron_alerts_open", "Open alerts, acknowledged ones too.");
         for (Alert.Kind kind : Alert.Kind.values()) {

@@ -103,6 +103,43 @@ class TasksIT {
         await().atMost(TIMEOUT).until(this::hasFailedTasksInOverview);
     }
 
+    @Test
+    void discardingTheShownFailuresLeavesLaterOnesAndTheJobFailsUntilNoneIsLeft() {
+        save("test $DKRON_TASK_KEY = good", "'tasks':{}");
+        String changes = "jobs/task-remind/task-changes";
+        status("PUT", TASKS + "/a", "{}");
+        awaitState("a", "failed");
+        String shown = get(TASKS).path("failures").asText();
+        status("PUT", TASKS + "/b", "{}");
+        awaitState("b", "failed");
+
+        assertThat(status("POST", changes, "{'change':'cancel-failed','failures':'all'}"))
+                .isEqualTo(400);
+        assertThat(status("POST", changes, "{'change':'cancel-held','failures':'" + shown + "'}"))
+                .isEqualTo(400);
+        assertThat(status("POST", changes, "{'change':'cancel-failed','failures':'" + shown + "'}"))
+                .isEqualTo(202);
+        awaitState("a", "cancelled");
+        status("PUT", TASKS + "/good", "{}");
+        awaitState("good", "success");
+
+        assertThat(get(TASKS + "/b").path("state").asText()).isEqualTo("failed");
+        assertThat(get("jobs?status=failed").findValuesAsText("name")).contains("task-remind");
+        assertThat(get("jobs/task-remind?explain").at("/situation/state").asText())
+                .isEqualTo("failed");
+        assertThat(isBroken()).isTrue();
+        status("DELETE", TASKS + "/b", "");
+        await().atMost(TIMEOUT).until(() -> !isBroken());
+        assertThat(get("jobs/task-remind").path("status").asText()).isEqualTo("success");
+    }
+
+    private boolean isBroken() {
+        return get("overview?broken=100")
+                .path("broken")
+                .findValuesAsText("name")
+                .contains("task-remind");
+    }
+
     private boolean hasFailedTasksInOverview() {
         return get("overview?explain")
                 .path("failed_tasks")

@@ -372,6 +372,8 @@ final class LeaderParts {
         handlers.onDeferred(
                 Event.ChangeTasks.class,
                 (command, now) -> tasks.handle(command, outcome -> handlers.answer(command, outcome), now));
+        handlers.onDeferred(
+                Event.ChangeFailedTasks.class, (command, now) -> handlers.answer(command, tasks.handle(command, now)));
         return new Requests(memory, keys, jobs, replies, targets, new Permissions(jobs, removal), handlers);
     }
 

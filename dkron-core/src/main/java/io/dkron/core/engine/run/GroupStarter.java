@@ -234,6 +234,9 @@ public final class GroupStarter {
             results.books().started(entry, group, now);
             entry.set(
                     entry.state().with().lastGroup(group.number()).lastNodes(Placement.nodesToRemember(entry, group)));
+            if (group.runClass().retriesAsNewRun()) { // so its failure need not be the last word
+                entry.set(entry.state().with().lastTaskAttempt(group.number()));
+            }
         }
         retention.review(entry);
         writes.put(entry.job());

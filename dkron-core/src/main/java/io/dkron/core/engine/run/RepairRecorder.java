@@ -43,7 +43,7 @@ public record RepairRecorder(Jobs jobs, Writes writes) implements RunListener {
         }
         // An older run that is still running may yet fail, and must not get the last word.
         boolean mayHideFailure = !entry.countsInTotals(group)
-                && (JobHealth.isFailing(entry.job()) || entry.state().status() == JobStatus.RUNNING);
+                && (JobHealth.hasLastRunFailed(entry.job()) || entry.state().status() == JobStatus.RUNNING);
         if (hasMisses) {
             makeUp(entry, group);
         }

@@ -140,6 +140,11 @@ public final class TaskCoordinator implements LeaderTask {
                 ledger.put(tasks, tasks.totals.inNextEpoch(ledger.restored()));
                 writes.endStep();
             }
+            if (tasks.totals.count(TaskState.FAILED) > 0
+                    && tasks.totals.failedBefore().isEmpty()) {
+                ledger.put(tasks, tasks.totals.withFailedBefore(now)); // an older leader wrote them
+                writes.endStep();
+            }
             tasks.running.values().stream()
                     .filter(task -> task.epoch() < tasks.totals.epoch())
                     .forEach(task -> ledger.keepTurn(tasks, task));
@@ -178,6 +183,12 @@ public final class TaskCoordinator implements LeaderTask {
                 .ifPresentOrElse(
                         entry -> requests.handle(event, entry, answer, now),
                         () -> answer.accept(new Outcome.JobNotFound(event.job())));
+    }
+
+    public Outcome handle(Event.ChangeFailedTasks event, Instant now) {
+        return jobs.find(event.job())
+                .map(entry -> requests.handle(event, entry, now))
+                .orElseGet(() -> new Outcome.JobNotFound(event.job()));
     }
 
     public void recordsRead(Event.RecordsRead read) {

@@ -138,6 +138,13 @@ final class TaskLedger {
         return work;
     }
 
+    /** Orders a failure after all that a client may have been shown. A {@link #change} in the same step must follow. */
+    Task asNewestFailure(JobTasks tasks, Task failed) {
+        Instant at = tasks.totals.nextFailureAt(failed.time());
+        tasks.totals = tasks.totals.withFailedBefore(at.plusNanos(1));
+        return at.equals(failed.time()) ? failed : failed.become(TaskState.FAILED, at, failed.attempts());
+    }
+
     /** @param before empty if the key is new */
     void change(JobTasks tasks, Optional<Task> before, Task after) {
         before.ifPresent(old -> leave(tasks, old, after));

@@ -8,7 +8,9 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.job.Alert;
+import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobWatch;
+import io.dkron.core.task.TaskState;
 import io.dkron.core.task.TaskTotals;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
@@ -16,7 +18,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Notifies of failed tasks in digests, and keeps the alerts about held and late tasks. */
+/** Notifies of failed tasks in digests, and keeps a job's health and its alerts about held and late tasks. */
 record TaskReporter(Jobs jobs, Writes writes, TaskLedger ledger, NotificationPolicy notifications) {
     private static final Duration DIGEST_INTERVAL = Duration.ofMinutes(5);
 
@@ -35,6 +37,7 @@ record TaskReporter(Jobs jobs, Writes writes, TaskLedger ledger, NotificationPol
 
     /** Reports what the totals say, in a step of its own. Returns when the next digest is due. */
     Optional<Instant> report(JobTasks tasks, JobEntry entry, Instant now) {
+        showFailures(entry, tasks.totals.count(TaskState.FAILED) > 0, now);
         alert(
                 entry,
                 Alert.Kind.TASKS_HELD,
@@ -52,6 +55,20 @@ record TaskReporter(Jobs jobs, Writes writes, TaskLedger ledger, NotificationPol
         ledger.put(tasks, tasks.totals.withDigest(new TaskTotals.Digest(0, Instant.EPOCH, "", now)));
         writes.endStep();
         return Optional.empty();
+    }
+
+    private void showFailures(JobEntry entry, boolean any, Instant now) {
+        JobState state = entry.state();
+        if (state.tasks().failedSince().isPresent() == any) {
+            return;
+        }
+        JobState.Builder changed = state.with().tasksFailedSince(any ? Optional.of(now) : Optional.empty());
+        if (state.tasks().lastAttempt() == 0 && !entry.definition().startsByItself()) {
+            changed.lastTaskAttempt(state.lastGroup()); // an older leader started the attempts
+        }
+        entry.set(changed);
+        writes.put(entry.job());
+        writes.endStep();
     }
 
     /**

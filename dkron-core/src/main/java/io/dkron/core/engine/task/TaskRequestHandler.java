@@ -14,6 +14,7 @@ import io.dkron.core.job.ParameterValues;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.task.BulkChange;
+import io.dkron.core.task.ShownFailures;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskPayload;
 import io.dkron.core.task.TaskReply;
@@ -132,8 +133,22 @@ final class TaskRequestHandler {
         } else if (wanted instanceof TaskRequest.RunNow run) {
             change(call, run.key(), now, (entry, later) -> runNow(call, run.key(), later));
         } else {
-            answer.accept(startBulk(call, ((TaskRequest.Bulk) wanted).change(), now));
+            BulkChange change = ((TaskRequest.Bulk) wanted).change();
+            answer.accept(startBulk(event.request(), call.signature(), call.tasks(), change, Optional.empty(), now));
         }
+    }
+
+    Outcome handle(Event.ChangeFailedTasks event, JobEntry job, Instant now) {
+        Optional<JobTasks> tasks =
+                ledger.find(job).filter(found -> event.shown().isOf(found.totals));
+        if (tasks.isEmpty()) {
+            return conflict("These failures are not from the present tasks of job " + job.name()
+                    + ", which may have been replaced or restored. List its tasks again.");
+        }
+        BulkChange change = event.retry() ? BulkChange.RETRY_FAILED : BulkChange.CANCEL_FAILED;
+        String signature = new TaskRequest.Bulk(change).signature()
+                + Digests.hex(event.shown().text().getBytes(StandardCharsets.UTF_8), 4);
+        return startBulk(event.request(), signature, tasks.get(), change, Optional.of(event.shown()), now);
     }
 
     /** Makes a change of one task, unless this request has made it already. */
@@ -336,29 +351,47 @@ final class TaskRequestHandler {
         return new Outcome.TasksRefused(Why.NOT_FOUND, "Job " + tasks.totals.job() + " has no such task.");
     }
 
-    private Outcome startBulk(Call call, BulkChange change, Instant now) {
-        JobTasks tasks = call.tasks();
-        Request request = call.event().request();
+    private Outcome startBulk(
+            Request request,
+            String signature,
+            JobTasks tasks,
+            BulkChange change,
+            Optional<ShownFailures> shown,
+            Instant now) {
         TaskRequestLog earlier = tasks.totals.bulkRequests();
-        long count = change.onlyHeld()
+        long all = change.onlyHeld()
                 ? tasks.totals.held()
                 : change.states().stream().mapToLong(tasks.totals::count).sum();
+        long count = shown.map(failures -> Math.min(failures.count(), all)).orElse(all);
         Optional<TaskTotals.Bulk> other = tasks.totals.bulk().filter(bulk -> bulk.change() != change);
-        if (earlier.conflictsWith(request.id(), call.signature())) {
+        if (earlier.conflictsWith(request.id(), signature)) {
             return new Outcome.TaskKeyReused("");
         } else if (earlier.contains(request.id())) {
             return new Outcome.Reply(
                     new TaskReply.Counted(tasks.totals.isUnderWay(change) ? count : 0, request.clientKey()));
         } else if (other.isPresent()) {
             return busy(other.get().change());
-        } else if (call.isLate()) {
+        } else if (request.isLate(now)) {
             return new Outcome.TooLate();
         }
-        ledger.put(tasks, tasks.totals.withBulkRequests(earlier.with(request.id(), call.signature())));
+        ledger.put(tasks, tasks.totals.withBulkRequests(earlier.with(request.id(), signature)));
         if (count > 0) {
-            ledger.put(tasks, tasks.totals.withBulk(Optional.of(new TaskTotals.Bulk(change, now))));
+            ledger.put(
+                    tasks,
+                    tasks.totals.withBulk(
+                            Optional.of(new TaskTotals.Bulk(change, bound(tasks.totals, change, shown, now)))));
             sweeper.by(tasks, now);
         }
         return new Outcome.Reply(new TaskReply.Counted(count, false));
+    }
+
+    /** See {@link TaskTotals.Bulk#at}. A change that is under way was promised, so it is never narrowed. */
+    private static Instant bound(TaskTotals totals, BulkChange change, Optional<ShownFailures> shown, Instant now) {
+        if (!change.states().contains(TaskState.FAILED)) {
+            return now;
+        }
+        Instant all = totals.nextFailureAt(now);
+        Instant wanted = shown.map(ShownFailures::before).filter(all::isAfter).orElse(all);
+        return totals.bulk().map(TaskTotals.Bulk::at).filter(wanted::isBefore).orElse(wanted);
     }
 }

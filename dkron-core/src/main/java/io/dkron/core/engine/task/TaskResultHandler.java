@@ -118,7 +118,8 @@ final class TaskResultHandler implements RunListener {
     }
 
     /** A successor replaces the task whatever its outcome, so that no retry runs with the older payload. */
-    void settle(JobTasks tasks, Task running, Task outcome) {
+    void settle(JobTasks tasks, Task running, Task ended) {
+        Task outcome = ended.state() == TaskState.FAILED ? ledger.asNewestFailure(tasks, ended) : ended;
         ledger.change(tasks, Optional.of(running), running.successor().isPresent() ? running.asSuccessor() : outcome);
         if (outcome.state() == TaskState.FAILED) {
             reporter.failed(tasks, running.key(), outcome.time());

@@ -3,6 +3,7 @@ package io.dkron.jaxrs.api.pipeline;
 import io.dkron.core.access.Role;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.Need;
@@ -70,7 +71,7 @@ public class ChainResource {
     private static void state(JsonOut json, Job job, JobVisibility sight) {
         json.startObject()
                 .text("name", job.name().value())
-                .text("status", job.state().status().text())
+                .text("status", JobHealth.status(job).text())
                 .bool("disabled", job.definition().disabled());
         job.definition().parent().filter(sight::has).ifPresent(parent -> json.text("parent_job", parent.value()));
         if (job.definition().isSet(JobFields.NEEDS)) {

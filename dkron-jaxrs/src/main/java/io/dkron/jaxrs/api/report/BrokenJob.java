@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An enabled job whose last ended run failed on at least one member.
+ * An enabled job that has failed tasks, or whose last ended run failed on at least one member.
  *
- * @param last the run that failed
+ * @param last the run that failed; empty if the job is broken only by its tasks
  * @param since start of the first failed run after the last success
  * @param longer whether the job may have failed even before {@code since}, since older runs are not known
  */
-record BrokenJob(Job job, RecentGroup last, Instant since, boolean longer) {
+record BrokenJob(Job job, Optional<RecentGroup> last, Instant since, boolean longer) {
     private static final int KEPT = 20; // number of runs in a job's state
 
     /** Jobs that broke last come first. */
@@ -29,6 +29,9 @@ record BrokenJob(Job job, RecentGroup last, Instant since, boolean longer) {
         if (!JobHealth.isFailing(job)) {
             return Optional.empty();
         }
+        if (!JobHealth.hasLastRunFailed(job)) {
+            return job.state().tasks().failedSince().map(since -> new BrokenJob(job, Optional.empty(), since, false));
+        }
         List<RecentGroup> ended = job.state().recent().stream()
                 .filter(group -> group.status() != JobStatus.RUNNING && group.status() != JobStatus.CANCELLED)
                 .toList();
@@ -36,7 +39,7 @@ record BrokenJob(Job job, RecentGroup last, Instant since, boolean longer) {
         while (first > 0 && ended.get(first - 1).status() != JobStatus.SUCCESS) {
             first--;
         }
-        RecentGroup last = ended.get(ended.size() - 1);
+        Optional<RecentGroup> last = Optional.of(ended.get(ended.size() - 1));
         Instant oldest = ended.get(first).at();
         if (first > 0 || job.state().recent().size() < KEPT) {
             return Optional.of(new BrokenJob(job, last, oldest, false));

@@ -9,8 +9,10 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.RecentGroup;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.queue.OrphanedRun;
@@ -111,7 +113,7 @@ public class OverviewResource {
                 .map(CatalogJob::job)
                 .toList();
         Map<JobStatus, Integer> statuses = new EnumMap<>(JobStatus.class);
-        all.forEach(job -> statuses.merge(job.state().status(), 1, Integer::sum));
+        all.forEach(job -> statuses.merge(JobHealth.status(job), 1, Integer::sum));
         json.startObject().name("jobs").startObject().number("total", all.size());
         for (JobStatus status : JobStatus.values()) {
             json.number(status == JobStatus.NONE ? "untriggered" : status.text(), statuses.getOrDefault(status, 0));
@@ -287,7 +289,12 @@ public class OverviewResource {
                     .text("displayname", definition.displayName())
                     .text("owner", definition.owner())
                     .text("owner_email", definition.ownerEmail())
-                    .text("status", each.last().status().text())
+                    .text(
+                            "status",
+                            each.last()
+                                    .map(RecentGroup::status)
+                                    .orElse(JobStatus.FAILED)
+                                    .text())
                     .time("since", each.since())
                     .bool("longer", each.longer())
                     .text(
@@ -308,7 +315,7 @@ public class OverviewResource {
         List<Optional<Execution>> found = new ArrayList<>();
         try {
             for (BrokenJob each : broken) {
-                found.add(failedExecution(each));
+                found.add(each.last().flatMap(run -> failedExecution(each.job(), run.group())));
             }
         } catch (StoreException | BusyException notNow) { // the other jobs would only wait as long
             while (found.size() < broken.size()) {
@@ -318,9 +325,8 @@ public class OverviewResource {
         return found;
     }
 
-    private Optional<Execution> failedExecution(BrokenJob broken) {
-        long group = broken.last().group();
-        return executions.list(broken.job().name(), group).orElse(List.of()).stream()
+    private Optional<Execution> failedExecution(Job job, long group) {
+        return executions.list(job.name(), group).orElse(List.of()).stream()
                 .filter(e -> e.group() == group)
                 .filter(e -> e.state() == ExecutionState.FAILED || e.state() == ExecutionState.LOST)
                 .max(Comparator.comparing(Execution::id));

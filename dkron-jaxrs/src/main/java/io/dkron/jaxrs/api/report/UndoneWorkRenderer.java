@@ -8,6 +8,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.UndoneWorkDismissal;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.store.StoreException;
+import io.dkron.core.task.ShownFailures;
 import io.dkron.core.task.TaskState;
 import io.dkron.core.task.TaskTotals;
 import io.dkron.core.undone.UndoneDayReader;
@@ -153,15 +154,13 @@ public class UndoneWorkRenderer {
             }
         }
         startList(json, shown.size(), complete);
-        shown.stream()
-                .limit(MAX_LISTED)
-                .forEach(failed -> startEntry(
-                                json,
-                                failed.job(),
-                                caller.may(Role.RUN, failed.job().definition()))
-                        .number("count", failed.count())
-                        .number("dropped", failed.dropped())
-                        .endObject());
+        shown.stream().limit(MAX_LISTED).forEach(failed -> {
+            startEntry(json, failed.job(), caller.may(Role.RUN, failed.job().definition()))
+                    .number("count", failed.count())
+                    .number("dropped", failed.dropped());
+            ShownFailures.of(failed.totals()).ifPresent(failures -> json.text("failures", failures.text()));
+            json.endObject();
+        });
         json.endArray().endObject();
     }
 

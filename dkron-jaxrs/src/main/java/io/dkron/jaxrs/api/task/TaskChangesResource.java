@@ -2,11 +2,14 @@ package io.dkron.jaxrs.api.task;
 
 import io.dkron.core.access.Role;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.Request;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.task.BulkChange;
+import io.dkron.core.task.ShownFailures;
 import io.dkron.core.task.TaskRequest;
+import io.dkron.core.task.TaskState;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.api.validation.TaskExpiryChecker;
 import io.dkron.jaxrs.message.Bodies;
@@ -54,21 +57,37 @@ public class TaskChangesResource {
         Map<String, Object> sent = Json.object(Json.readSent(Bodies.read(body, MAX_BODY)));
         // An unknown field may have been meant to narrow the change.
         BulkChange change = BulkChange.named(String.valueOf(sent.get("change")))
-                .filter(any -> sent.size() == 1)
+                .filter(any -> sent.size() == (sent.containsKey("failures") ? 2 : 1))
                 .orElseThrow(() -> ApiProblem.fields(
                         ProblemType.INVALID_TASK,
                         List.of(new Problem(
                                 "change",
-                                "must be the only field, and one of "
+                                "must be the only field beside failures, and one of "
                                         + Stream.of(BulkChange.values())
                                                 .map(BulkChange::text)
                                                 .collect(Collectors.joining(", "))))));
+        Request request = Headers.request(call);
+        CompletionStage<Outcome> started = sent.containsKey("failures")
+                ? tasks.changeFailed(
+                        request, new JobName(job), change.retries(), failures(sent.get("failures"), change))
+                : tasks.change(request, new JobName(job), new TaskRequest.Bulk(change));
         return Failures.answered(
                 call,
-                tasks.change(Headers.request(call), new JobName(job), new TaskRequest.Bulk(change))
-                        .thenApply(outcome -> outcome instanceof Outcome.Reply reply
-                                ? begun(call, new JobName(job), change, reply)
-                                : OutcomeMapper.of(call, outcome)));
+                started.thenApply(outcome -> outcome instanceof Outcome.Reply reply
+                        ? begun(call, new JobName(job), change, reply)
+                        : OutcomeMapper.of(call, outcome)));
+    }
+
+    private static ShownFailures failures(Object sent, BulkChange change) {
+        if (!change.states().contains(TaskState.FAILED)) {
+            throw invalidFailures("is only for retry-failed and cancel-failed");
+        }
+        return ShownFailures.parse(String.valueOf(sent))
+                .orElseThrow(() -> invalidFailures("must be the value of failures in the job's list of tasks"));
+    }
+
+    private static ApiProblem invalidFailures(String message) {
+        return ApiProblem.fields(ProblemType.INVALID_TASK, List.of(new Problem("failures", message)));
     }
 
     private Response begun(Call call, JobName job, BulkChange change, Outcome.Reply reply) {

@@ -12,6 +12,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problems;
+import io.dkron.core.task.ShownFailures;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskJson;
 import io.dkron.core.task.TaskRequest;
@@ -105,6 +106,7 @@ public class TasksResource {
             json.startObject().name("counts").startObject();
             Stream.of(TaskState.values()).forEach(each -> json.number(each.text(), totals.count(each)));
             json.number("held", totals.held()).endObject().timeOrNull("first_due_at", firstDue);
+            ShownFailures.of(totals).ifPresent(shown -> json.text("failures", shown.text()));
             totals.bulk().ifPresent(bulk -> json.text("under_way", bulk.change().text()));
             json.name("tasks")
                     .value(page.tasks().stream().map(viewOf(job, totals)).toList());

@@ -561,6 +561,7 @@ components:
             failed: {type: integer, format: int64}
             due: {type: integer, format: int64, description: counted up to 100; absent if the store cannot be read}
             held: {type: integer, format: int64}
+            failures: {type: string, description: names the failed tasks that are counted here; for task-changes}
             first_due_at:
               type: string
               format: date-time

@@ -173,6 +173,7 @@ paths:
                             owner: {type: string}
                             may_dismiss: {type: boolean}
                             count: {type: integer, format: int64}
+                            failures: {type: string, description: names the failed tasks that are counted here; for task-changes}
                             dropped:
                               type: integer
                               format: int64

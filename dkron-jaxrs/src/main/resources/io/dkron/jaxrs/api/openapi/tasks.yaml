@@ -25,6 +25,7 @@ paths:
                     format: date-time
                     nullable: true
                     description: of the earliest scheduled task
+                  failures: {type: string, description: names the failed tasks that are counted here; for task-changes}
                   under_way:
                     type: string
                     enum: [retry-failed, cancel-failed, retry-held, cancel-held, cancel-scheduled, delete-ended]
@@ -146,6 +147,9 @@ paths:
                   type: string
                   enum: [retry-failed, cancel-failed, retry-held, cancel-held, cancel-scheduled, delete-ended]
                   description: delete-ended needs the role admin
+                failures:
+                  type: string
+                  description: limits retry-failed and cancel-failed to the failed tasks that were counted beside this value
       responses:
         '202':
           description: begun
@@ -154,7 +158,7 @@ paths:
               schema:
                 type: object
                 properties:
-                  count: {type: integer, description: how many tasks it concerns}
+                  count: {type: integer, description: how many tasks it concerns at most}
                   replayed: {type: boolean, description: a request with this Idempotency-Key began it; count is what is left}
         default: {$ref: '#/components/responses/Problem'}
 components:

@@ -44,7 +44,7 @@ class BrokenJobTest {
         Job job = job(JobStatus.FAILED, JobStatus.SUCCESS, JobStatus.FAILED, JobStatus.PARTIALLY_FAILED);
         BrokenJob broken = BrokenJob.of(job).orElseThrow();
         assertThat(broken.since()).isEqualTo(minute(2));
-        assertThat(broken.last().group()).isEqualTo(4);
+        assertThat(broken.last().orElseThrow().group()).isEqualTo(4);
         assertThat(broken.longer()).isFalse();
         assertThat(BrokenJob.of(job(JobStatus.FAILED)).orElseThrow().since()).isEqualTo(FIRST);
     }

@@ -2,6 +2,7 @@ package io.dkron.server.service.model;
 
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobStatus;
 import java.util.Comparator;
 import java.util.Locale;
@@ -121,7 +122,7 @@ public record JobQuery(
 
     public boolean matches(Job job) {
         JobDefinition d = job.definition();
-        return (status.isEmpty() || status.get() == job.state().status())
+        return (status.isEmpty() || status.get() == JobHealth.status(job))
                 && (disabled.isEmpty() || disabled.get() == d.disabled())
                 && (owner.isEmpty() || owner.get().equals(d.owner()))
                 && (text.isEmpty()

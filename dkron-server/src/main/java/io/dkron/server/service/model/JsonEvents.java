@@ -4,6 +4,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.RecentGroup;
@@ -22,7 +23,7 @@ public final class JsonEvents implements ReadModel.EventText {
             json.startObject()
                     .text("name", job.name().value())
                     .number("revision", job.state().revision())
-                    .text("status", job.state().status().text())
+                    .text("status", JobHealth.status(job).text())
                     .timeOrZero("next", job.state().next());
             if (!changed.isEmpty()) {
                 json.name("recent").startArray();

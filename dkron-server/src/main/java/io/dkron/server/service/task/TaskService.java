@@ -14,6 +14,7 @@ import io.dkron.core.store.Entry;
 import io.dkron.core.store.Keys;
 import io.dkron.core.store.Page;
 import io.dkron.core.store.Store;
+import io.dkron.core.task.ShownFailures;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskIndexEntry;
 import io.dkron.core.task.TaskNames;
@@ -155,5 +156,10 @@ public record TaskService(RecordCache cache, Store store, Keys keys, LeaderRoute
     /** See {@link Event.ChangeTasks}. */
     public CompletionStage<Outcome> change(Request request, JobName job, TaskRequest wanted) {
         return leader.ask(request, now -> new Event.ChangeTasks(now, request, job, wanted));
+    }
+
+    /** See {@link Event.ChangeFailedTasks}. */
+    public CompletionStage<Outcome> changeFailed(Request request, JobName job, boolean retry, ShownFailures shown) {
+        return leader.ask(request, now -> new Event.ChangeFailedTasks(now, request, job, retry, shown));
     }
 }
