@@ -1,6 +1,7 @@
 package io.dkron.cli.store;
 
 import io.dkron.core.store.StoreRequest;
+import io.dkron.core.text.GoBool;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -110,7 +111,8 @@ public record StoreAddress(StoreRequest request) {
                 user,
                 password,
                 new StoreRequest.Tls(
-                        Boolean.parseBoolean(more.getOrDefault("tls", "false")),
+                        GoBool.parse(more.getOrDefault("tls", "false"))
+                                .orElseThrow(() -> new IllegalArgumentException("tls must be true or false")),
                         more.getOrDefault("ca-file", ""),
                         more.getOrDefault("cert-file", ""),
                         more.getOrDefault("key-file", "")),

@@ -58,6 +58,7 @@ class StoreAddressTest {
                 "etcd:/data",
                 "embedded:",
                 "etcd://user:password@a:2379/k",
+                "etcd://a/k?tls=yes",
                 "etcd://a/k?colour=red"
             })
     void whatIsNoAddressIsRefused(String text) {
