@@ -18,7 +18,7 @@ import { number, say, sayCount } from './words.js';
  *     partition?: string, cancel_requested?: boolean, retriable?: boolean, successor_at?: string, asked_at?: string, execution?: string,
  *     result?: object, result_omitted?: boolean, progress?: number, message?: string, params?: object, payload?: string}} Task
  * @typedef {{state: string, cursor: string, task: string}} Place
- * @typedef {{counts: Record<string, number>, first_due_at: string|null, under_way?: string, tasks: Task[], cursor?: string}} TaskList
+ * @typedef {{counts: Record<string, number>, first_due_at: string|null, under_way?: string, failures?: string, tasks: Task[], cursor?: string}} TaskList
  * @typedef {Awaited<ReturnType<typeof readFailures>>} Failures
  * @typedef {{place: Place, list: TaskList, found: Task|null, failures: Failures|null}} Data
  * @typedef {import('./task-actions.js').Job} Job
@@ -182,7 +182,7 @@ class TasksTab {
             job.tasks ? null : el('p', { class: 'banner' }, say('tasks.noField'))]);
         draw(this.#found, [found], () => (place.task ? this.#foundNodes(job, place.task, found, actions) : []));
         draw(this.#counts, [counts, first, Number(first) <= Date.now()], () => [this.#countLinks(place, counts), backlog(job, first)]);
-        draw(this.#failures, [failures, counts.failed, bulk], () => (failures ? this.#failureNodes(failures, list, actions) : []));
+        draw(this.#failures, [failures, counts.failed, list.failures, bulk], () => (failures ? this.#failureNodes(failures, list, actions) : []));
         draw(this.#list, [list.tasks, list.cursor, counts[place.state], ended, bulk], () => this.#listNodes(job, place, list, actions));
         if (place.task !== this.#shownKey) {
             this.#shownKey = this.#search.value = place.task;
@@ -225,12 +225,12 @@ class TasksTab {
      * @param {TaskList} list
      * @param {TaskActions} actions
      */
-    #failureNodes({ groups, read: count, partial }, { counts, under_way: bulk }, actions) {
+    #failureNodes({ groups, read: count, partial }, { counts, under_way: bulk, failures }, actions) {
         const notes = [partial && say('tasks.failures.partial', number(count), number(counts.failed)),
             groups.length > MAX_GROUPS && sayCount('tasks.failures.more', groups.length - MAX_GROUPS)].filter(Boolean);
         return [
             el('div', { class: 'task-bar' }, el('h3', { class: 'grow' }, say('tasks.failures')),
-                ['retry-failed', 'cancel-failed'].map((change) => actions.forAll(change, counts.failed, Boolean(bulk)))),
+                ['retry-failed', 'cancel-failed'].map((change) => actions.forAll(change, counts.failed, Boolean(bulk), failures))),
             el('ul', {}, groups.slice(0, MAX_GROUPS).map((group) => el('li', {},
                 el('strong', {}, number(group.keys.length)),
                 el('div', {}, causeNodes(group), el('div', { class: 'names' }, group.keys.slice(0, EXAMPLES).map((key) => this.#keyLink(key, 'group')),

@@ -88,5 +88,12 @@ export function replaceValue({ name, used_by: jobs }) {
 /** @param {Secret} secret */
 export function editAccess(secret) {
     const access = accessFields(secret);
-    return formDialog(el('span', {}, about('secrets.access.title', secret.name)), access.fields, say('secrets.access.go'), () => save(secret.name, access.read(), 'secrets.access.done'));
+    const opened = /** @type {Record<string, string[]>} */ (access.read());
+    // The server keeps a list that is left out, which a colleague may have changed meanwhile.
+    const changed = () => Object.fromEntries(Object.entries(access.read()).filter(([name, list]) => list.join('\n') !== opened[name].join('\n')));
+    return formDialog(el('span', {}, about('secrets.access.title', secret.name)), access.fields, say('secrets.access.go'), async () => {
+        if (Object.keys(changed()).length > 0) {
+            await save(secret.name, changed(), 'secrets.access.done');
+        }
+    });
 }

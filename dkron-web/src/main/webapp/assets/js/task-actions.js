@@ -91,11 +91,12 @@ export class TaskActions {
      * @param {string} change such as retry-failed
      * @param {number} count
      * @param {boolean} busy whether another one is under way
+     * @param {string} [failures] names the failed tasks that were counted, so that later ones are left alone
      */
-    forAll(change, count, busy) {
+    forAll(change, count, busy, failures) {
         return this.#button(change, say(`tasks.${change}.all`), async (button) => {
             if (await confirmChange(change, count)) {
-                await this.#change(button, () => request(jobApi(this.#job.name, 'task-changes'), { method: 'POST', body: JSON.stringify({ change }) }));
+                await this.#change(button, () => request(jobApi(this.#job.name, 'task-changes'), { method: 'POST', body: JSON.stringify({ change, failures }) }));
             }
         }, busy ? say('tasks.busy') : '', change === 'delete-ended' ? 'admin' : 'run');
     }

@@ -99,6 +99,29 @@ class TasksTabIT {
         visitor.heardNoComplaint();
     }
 
+    @Test
+    void discardingLeavesATaskThatFailedWhileTheDialogWasOpen() {
+        ObjectNode job = Api.shell("tab-tasks", "@manually", "test $DKRON_TASK_KEY = good");
+        job.putObject("tags");
+        job.putObject("tasks");
+        api.post("/v1/jobs", job.toString());
+        add("{'key':'shown'}");
+        awaitCount("failed", 1);
+        add("{'key':'good'}");
+        awaitCount("success", 1);
+        visitor.open("/ui/jobs/tab-tasks?tab=tasks&state=failed");
+        assertThat(visitor.at(".job-head .chip").first()).hasText("failed");
+        visitor.at(".task-failures .task-bar button").last().click();
+
+        add("{'key':'later'}");
+        awaitCount("failed", 2);
+        confirm("Discard 1 failed task?");
+
+        awaitCount("cancelled", 1);
+        await().atMost(TIMEOUT).until(() -> !api.get(JOB + "/tasks").json().has("under_way"));
+        Assertions.assertThat(state("later")).isEqualTo("failed");
+    }
+
     private void findAFailedTask() {
         visitor.page.getByLabel("Key of a task").fill("mail+c");
         visitor.page.keyboard().press("Enter");

@@ -9,6 +9,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.UndoneWorkDismissal;
 import io.dkron.core.json.Json;
 import io.dkron.core.kind.RecordChange;
+import io.dkron.core.task.ShownFailures;
 import io.dkron.core.task.TaskState;
 import io.dkron.core.task.TaskTotals;
 import io.dkron.jaxrs.access.JobVisibility;
@@ -18,6 +19,7 @@ import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.OutcomeMapper;
+import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.job.RecordService;
 import io.dkron.server.service.model.CatalogJob;
@@ -82,6 +84,12 @@ public class DismissalsResource {
     public CompletionStage<Response> dismissTasks(@Context HttpServletRequest http, @PathParam("job") String name) {
         Job job = find(name);
         TaskTotals totals = tasks.totals(job);
+        Optional<String> shown = Call.of(http).query().value("failures");
+        if (shown.isPresent() && !shown.equals(ShownFailures.of(totals).map(ShownFailures::text))) {
+            throw ApiProblem.of(
+                    ProblemType.TASK_CONFLICT,
+                    "The failed tasks of job " + name + " have changed since they were counted. Look at them again.");
+        }
         List<UndoneWorkDismissal> dismissals = totals.count(TaskState.FAILED) == 0
                         && totals.dropped().countAfter(stored(job).tasksUntil()) == 0
                 ? List.of()

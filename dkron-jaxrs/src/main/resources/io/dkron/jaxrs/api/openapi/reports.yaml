@@ -430,6 +430,7 @@ paths:
       x-role: run
       parameters:
         - $ref: '#/components/parameters/JobInPath'
+        - {name: failures, in: query, schema: {type: string}, description: as in the overview; 409 if they have changed since}
       responses:
         '200':
           description: done
