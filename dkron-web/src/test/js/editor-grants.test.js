@@ -18,6 +18,7 @@ test('without limits nothing is prefilled or explained', () => {
 test('a new job gets the name, metadata and tags that the grant demands', () => {
     const cases = [
         [of('read', 'edit:billing-*'), { ...BLANK, name: 'billing-' }],
+        [of('edit@dkron_server=any:billing-*'), { ...BLANK, name: 'billing-' }],
         [of('edit:team=a=b:c'), { ...BLANK, metadata: { team: 'a=b:c' } }],
         [of('edit@team=shop@env=test:shop-*'), { name: 'shop-', tags: { team: 'shop:1', env: 'test:1' } }],
         [editGrants({ grants: ['edit'], nodes: { dc: 'dc1' } }), { name: '', tags: { dc: 'dc1:1' } }],

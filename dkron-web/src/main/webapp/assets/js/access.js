@@ -4,7 +4,6 @@ import { account, refreshAccount } from './account.js';
 import { about, doing } from './actions.js';
 import { get, request } from './api.js';
 import { needsLeader } from './cluster.js';
-import { warningsIn } from './definition.js';
 import { confirmAction, openDialog } from './dialog.js';
 import { bdi, el, timeNode } from './dom.js';
 import { formDialog } from './form-dialog.js';
@@ -37,10 +36,9 @@ function userApi(name) {
     return `/v1/users/${encodeURIComponent(name)}`;
 }
 
-/** Sends an account, and shows the server's warnings about it. Resolves to the data of the response. */
-async function save(name, url, method, fields) {
-    const { data, response } = await request(url, { method, body: JSON.stringify(fields) });
-    warningsIn(response.headers.get('Warning')).forEach((warning) => note('failed', bdi(name), ': ', warning));
+/** Sends an account. Resolves to the data of the response. */
+async function save(url, method, fields) {
+    const { data } = await request(url, { method, body: JSON.stringify(fields) });
     return data;
 }
 
@@ -97,7 +95,7 @@ class Access extends Page {
         const fields = [...grants.fields, [say('account.new'), password, say('access.password.keep')]];
         const own = user.name === account.name;
         formDialog(say('access.edit.title', user.name), own ? [el('p', { class: 'doubt' }, say('access.edit.own')), ...fields] : fields, say('access.edit.go'), async () => {
-            await save(user.name, userApi(user.name), 'PUT', { ...grants.changes(), ...(password.value ? { password: password.value } : {}) });
+            await save(userApi(user.name), 'PUT', { ...grants.changes(), ...(password.value ? { password: password.value } : {}) });
             note('done', about('access.edit.done', user.name));
         }).addEventListener('close', async () => {
             if (own) {
@@ -117,11 +115,11 @@ class Access extends Page {
             if ((await get('/v1/users')).some((user) => user.name === name.value)) { // the same request would overwrite it
                 throw new Error(say('access.user.exists', name.value));
             }
-            await save(name.value, userApi(name.value), 'PUT', { password: password.value, ...grants.read() });
+            await save(userApi(name.value), 'PUT', { password: password.value, ...grants.read() });
             return { name: name.value, password: password.value };
         };
         const addToken = async () => {
-            const { token } = await save(name.value, '/v1/tokens', 'POST', { name: name.value, ...grants.read(), ...(expires.value ? { expires_in: expires.value } : {}) });
+            const { token } = await save('/v1/tokens', 'POST', { name: name.value, ...grants.read(), ...(expires.value ? { expires_in: expires.value } : {}) });
             dialog.close();
             openDialog(say('access.token.made'), el('div', { class: 'dialog-text stack' }, el('p', {}, say('access.token.once')), el('div', { class: 'curl' }, el('code', { tabindex: '0' }, token))));
             return { token };

@@ -22,7 +22,9 @@ export function editGrants({ grants, nodes = {} }) {
         const [head, scope] = splitAt(text, ':');
         const [role, ...tags] = head.split('@');
         const [key, pattern] = scope.includes('=') ? splitAt(scope, '=') : [null, scope];
-        return role === 'edit' || role === 'admin' ? [{ key, pattern, nodes: [...Object.entries(nodes), ...tags.map((tag) => splitAt(tag, '='))] }] : [];
+        const required = [...Object.entries(nodes), ...tags.map((tag) => splitAt(tag, '='))]
+            .filter((tag) => tag.join('=') !== 'dkron_server=any'); // it allows servers, and is no tag of a job
+        return role === 'edit' || role === 'admin' ? [{ key, pattern, nodes: required }] : [];
     });
 }
 

@@ -71,5 +71,5 @@ export function runRefusal(job) {
 export function saveRefusal(job) {
     const tags = Object.entries(job.tags ?? {}).map(([key, value]) => `${key}=${value.replace(/:\d+$/, '')}`);
     const shared = Object.entries(/** @type {{nodes?: Record<string, string>}} */ (account).nodes ?? {}).map((tag) => tag.join('='));
-    return nodeLimits('edit', job).some((limit) => [...shared, ...limit].every((tag) => tags.includes(tag))) ? '' : say('account.outside');
+    return nodeLimits('edit', job).some((limit) => [...shared, ...limit].every((tag) => tag === 'dkron_server=any' || tags.includes(tag))) ? '' : say('account.outside');
 }

@@ -1,7 +1,6 @@
 package io.dkron.agent.gossip;
 
 import io.dkron.agent.platform.Platform;
-import io.dkron.core.access.GroupGrant;
 import io.dkron.core.access.KubernetesPolicy;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
@@ -161,7 +160,7 @@ public final class SelfMember {
         }
     }
 
-    /** What a person should know of the tags that the user gave: reserved names, too many, or a match with a limited grant. */
+    /** What a person should know of the tags that the user gave: reserved names, or too many. */
     public static List<String> warnings(Settings settings) {
         Map<String, String> tags = settings.tags();
         Set<String> taken = new TreeSet<>(tags.keySet());
@@ -176,26 +175,7 @@ public final class SelfMember {
         if (size > LONGEST_TAGS) {
             warnings.add("the tags have " + size + " characters; more than " + LONGEST_TAGS + " are not meant to be");
         }
-        Stream.of(Setting.OIDC_GRANTS, Setting.HTTP_CLIENT_GRANTS)
-                .filter(grants -> letsLimitedEditorIn(settings, grants))
-                .forEach(grants -> warnings.add(grants.key()
-                        + " has a limited edit grant whose jobs can run on this server, where they can read the key"
-                        + " that makes an admin; limit the grant to other nodes, or set run-jobs: false"));
         return warnings;
-    }
-
-    private static boolean letsLimitedEditorIn(Settings settings, Setting grants) {
-        return settings.bool(Setting.SERVER)
-                && settings.list(grants).stream()
-                        .flatMap(text -> GroupGrant.parse(text).stream())
-                        .anyMatch(entry -> entry.grant().isLimitedEditOn(beforeStart(settings)));
-    }
-
-    /** This server with the tags that it will have, without a lookup of its address. */
-    private static Member beforeStart(Settings settings) {
-        SortedMap<String, String> tags =
-                tags(settings, name(settings), "", settings.rpcAddress(), true, startTags(settings));
-        return new Member("", "", "", 0, 0, true, tags, MemberStatus.NONE, "");
     }
 
     /** The name of this node: as set, else the host's. */

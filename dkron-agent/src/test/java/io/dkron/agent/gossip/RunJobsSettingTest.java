@@ -9,8 +9,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class RunJobsSettingTest {
     private static Settings server(Map<Setting, String> values) {
@@ -31,28 +29,5 @@ class RunJobsSettingTest {
         assertThat(idle.runsJobs()).isFalse();
         assertThat(SelfMember.retagged(running, off, "1").runsJobs()).isTrue();
         assertThat(SelfMember.retagged(idle, on, "1").runsJobs()).isFalse();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "edit:billing-*, true, 1",
-        "edit@role=dkron, true, 1",
-        "edit:billing-*, false, 0",
-        "edit@team=billing:billing-*, true, 0",
-        "run:billing-*, true, 0",
-        "edit, true, 0"
-    })
-    void aServerWarnsOfALimitedEditGrantThatReachesIt(String grant, String runJobs, int warnings) {
-        Settings settings = server(Map.of(
-                Setting.OIDC_ISSUER,
-                "https://login.example.com",
-                Setting.OIDC_CLIENT_ID,
-                "dkron",
-                Setting.OIDC_GRANTS,
-                "billing=" + grant,
-                Setting.RUN_JOBS,
-                runJobs));
-
-        assertThat(SelfMember.warnings(settings)).hasSize(warnings).allMatch(text -> text.startsWith("oidc-grants"));
     }
 }

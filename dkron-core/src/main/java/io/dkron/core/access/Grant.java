@@ -1,7 +1,5 @@
 package io.dkron.core.access;
 
-import io.dkron.core.cluster.Member;
-import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.job.JobDefinition;
 import java.util.List;
 import java.util.Objects;
@@ -63,11 +61,6 @@ public record Grant(Role role, String scope, NodeLimit nodes) {
     /** Whether the jobs that are saved with it may run on servers, where they can read the cluster's keys. */
     public boolean allowsServers() {
         return unrestricted() || nodes.allowsServers();
-    }
-
-    /** Whether this lets an editor with limits run commands on the member. */
-    public boolean isLimitedEditOn(Member member) {
-        return role == Role.EDIT && !unrestricted() && TargetSelector.accepts(member, nodes.tags());
     }
 
     /** For every job, and for what concerns none. */

@@ -144,7 +144,6 @@ class LoginIT {
         assertThat(visitor.at("dialog code")).containsText("dkron_");
         visitor.at("dialog .icon-button").click();
         assertThat(visitor.at(".accounts tr:has-text('page-made')")).containsText("edit:team=billing on nodes dc=dc1");
-        assertThat(visitor.at("#notes")).containsText("can run on a server");
         visitor.photograph("access");
         visitor.at(".accounts tr:has-text('page-made') button").click();
         visitor.at("dialog button.danger").click();
