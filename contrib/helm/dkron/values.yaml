@@ -22,7 +22,7 @@ openShift: false
 service:
   # ClusterIP, NodePort or LoadBalancer. If empty, Kubernetes chooses ClusterIP. Add a load balancer's name to hosts.
   type: ""
-  # NodePort and LoadBalancer need server.tls. Set this instead if a proxy or the load balancer provides HTTPS.
+  # NodePort and LoadBalancer need server.tls, and an Ingress its tlsSecret. Set this instead if a proxy or the load balancer provides HTTPS.
   allowPlainHttp: false
   annotations: {}
 

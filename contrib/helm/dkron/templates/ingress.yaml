@@ -1,6 +1,9 @@
 {{- $ingress := .Values.ingress | default dict }}
 {{- if $ingress.enabled }}
 {{- $host := required "ingress.host is required, since the servers refuse unknown host names" $ingress.host }}
+{{- if not (or $ingress.tlsSecret (.Values.service | default dict).allowPlainHttp) }}
+{{- fail "Passwords would reach this Ingress in clear text. Use --set ingress.tlsSecret=NAME, or if its controller provides HTTPS --set service.allowPlainHttp=true" }}
+{{- end }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

@@ -18,7 +18,7 @@ class ChartNamesIT {
     private static final String ALL_OBJECTS = """
             server: {serviceAccount: {create: true}}
             agent: {kind: StatefulSet, serviceAccount: {create: true}}
-            ingress: {enabled: true, host: dkron.example.com}
+            ingress: {enabled: true, host: dkron.example.com, tlsSecret: public}
             serviceMonitor: {enabled: true, tokenSecret: {name: metrics}}
             kubernetes: {namespaces: [batch]}
             """;

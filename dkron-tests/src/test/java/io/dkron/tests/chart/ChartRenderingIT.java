@@ -77,6 +77,7 @@ class ChartRenderingIT {
             service: {type: ExternalName}                         | type
             service: {type: NodePort}                             | --set service.allowPlainHttp=true
             ingress: {enabled: true}                              | ingress.host is required
+            ingress: {enabled: true, host: a.example.com}         | in clear text
             serviceMonitor: {enabled: true}                       | dkron token add
             kubernetes: {namespaces: ["default:team=a"]}          | would expose the cluster key
             kubernetes: {namespaces: ["batch:a,default"]}         | does not match pattern

@@ -57,7 +57,7 @@ class ChartServersIT {
     void oneServerLeadsOnceItsNameResolvesAndServesProbesIngressAndPrometheusByHttps() throws IOException {
         Manifests manifests = CURRENT.render("""
                 server: {replicas: 1, tls: {secret: api, clientCaSecret: clients, clientGrants: [ops=admin, ci=run]}}
-                ingress: {enabled: true, host: dkron.example.com}
+                ingress: {enabled: true, host: dkron.example.com, tlsSecret: public}
                 serviceMonitor: {enabled: true, tokenSecret: {name: metrics}}
                 """);
         Path certificate = createCertificate();
