@@ -103,6 +103,11 @@ export class Bulk {
         if (['enable', 'disable'].includes(action) && unseen.length > 0 && !(await confirmUnseen(action, names.length, unseen))) {
             return;
         }
+        if (names.some((name) => !this.jobs.has(name))) { // a new job may have its name by now
+            note('failed', say('bulk.deletedMeanwhile'));
+            this.#changed();
+            return;
+        }
         const key = crypto.randomUUID?.() ?? String(performance.now() + Math.random());
         let requests = 0;
         button.setAttribute('aria-busy', 'true');

@@ -116,10 +116,10 @@ class Run extends Page {
         this.#draw();
     }
 
-    /** Events leave the result out. */
+    /** Events leave out the result and the size of the output. */
     async #readResult() {
         const ended = await get(`${jobApi(this.job, 'executions', this.execution.id)}?output_size_limit=0`).catch(noneYet);
-        this.execution = { ...this.execution, result: ended.result };
+        this.execution = { ...this.execution, result: ended.result, output_size: ended.output_size ?? this.execution.output_size };
         this.#draw();
     }
 

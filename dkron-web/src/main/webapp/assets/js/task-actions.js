@@ -1,6 +1,6 @@
 // The buttons that change tasks, and the form that adds one.
 
-import { doing } from './actions.js';
+import { about, doing } from './actions.js';
 import { jobApi } from './address.js';
 import { get, request } from './api.js';
 import { needsLeader, setRefusal } from './cluster.js';
@@ -71,17 +71,32 @@ export class TaskActions {
     }
 
     /**
+     * One request discards a failed task, cancels a scheduled one and kills a running one, so the task must still be the one shown.
+     * @param {Task} shown
+     * @param {string} verb
+     */
+    async #changeShown(shown, verb) {
+        const facts = (/** @type {Task} */ task) => JSON.stringify([task.state, task.held, task.due_at, task.finished_at]);
+        if (facts(await get(`${jobApi(this.#job.name, 'tasks', shown.key)}?consistent`)) === facts(shown)) {
+            await this.#send(shown.key, verb);
+        } else {
+            note('failed', about('tasks.changedMeanwhile', shown.key));
+        }
+    }
+
+    /**
      * The buttons that a task's state allows.
      * @param {Task} task
      * @param {string} place tells two sets of buttons for one task apart
      */
-    forTask({ key, state, held, retriable, due_at: due }, place) {
+    forTask(task, place) {
+        const { key, state, held, retriable, due_at: due } = task;
         const scheduled = Date.parse(due ?? '') > Date.now() ? ['run', 'cancel'] : ['cancel'];
         const kind = held ? 'held' : state;
         const changes = { held: ['retry', 'cancel'], failed: ['retry', 'cancel'], scheduled, running: ['cancel'], cancelled: retriable ? ['retry'] : [] }[kind] ?? [];
         return changes.map((verb) => this.#button(`${place} ${verb} ${key}`, say(`tasks.${verb}-${kind}`), async (button) => {
             if (`${verb}-${kind}` === 'retry-failed' || await confirmChange(`${verb}-${kind}`, 1, bdi(key, { class: 'mono' }))) {
-                await this.#change(button, () => this.#send(key, verb));
+                await this.#change(button, () => this.#changeShown(task, verb));
             }
         }));
     }

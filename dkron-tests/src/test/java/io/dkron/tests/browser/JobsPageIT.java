@@ -169,6 +169,22 @@ class JobsPageIT {
     }
 
     @Test
+    void aBulkDeletionSparesAJobThatWasCreatedAgainMeanwhile() {
+        visitor.open("/ui/jobs?q=list-");
+        choose("list-a");
+        choose("list-c");
+        visitor.at(".bulk button:has-text('Delete')").click();
+        api.delete("/v1/jobs/list-c");
+        jobs.save(Api.shell("list-c", "@manually", "echo new"));
+        assertThat(visitor.at(".bulk")).containsText("1 job selected");
+
+        visitor.at("dialog button[type=submit]").click();
+
+        assertThat(visitor.at(".note.is-failed")).containsText("deleted meanwhile");
+        assertThat(api.get("/v1/jobs/list-c").status()).isEqualTo(200);
+    }
+
+    @Test
     void severalJobsAreRunSwitchedAndDeletedAtOnce() {
         jobs.save(Api.shell("list-d", "", "true").put("parent_job", "list-a"));
         visitor.open("/ui/jobs?q=list-");

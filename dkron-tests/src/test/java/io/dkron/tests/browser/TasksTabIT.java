@@ -120,6 +120,13 @@ class TasksTabIT {
         awaitCount("cancelled", 1);
         await().atMost(TIMEOUT).until(() -> !api.get(JOB + "/tasks").json().has("under_way"));
         Assertions.assertThat(state("later")).isEqualTo("failed");
+
+        visitor.open("/ui/jobs/tab-tasks?tab=tasks&task=later");
+        visitor.at(".task-found").getByText("Discard").click();
+        api.post(JOB + "/tasks?replace", "[{\"key\":\"later\",\"in\":\"1h\"}]");
+        confirm("Discard 1 failed task?");
+        assertThat(visitor.at(".note.is-failed")).containsText("has changed meanwhile");
+        Assertions.assertThat(state("later")).isEqualTo("scheduled");
     }
 
     private void findAFailedTask() {
