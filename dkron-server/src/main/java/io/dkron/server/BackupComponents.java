@@ -46,6 +46,7 @@ record BackupComponents(BackupService backups, RestoreService restores, RestoreR
                 context.features(),
                 context.copy().secrets()::keyIds,
                 new CopiedAccess(context.copy().accounts(), context.copy().secrets()),
+                () -> PortGuard.mayHaveLogin(settings, parts.cluster().peers()),
                 () -> otherServers(parts),
                 context.clock()));
         BackupService backups = new BackupService(new BackupService.Parts(

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * server makes its own key and uses it at once.
  *
  * <p>Several nodes cannot agree on a key while they run, because nothing tells a member from a stranger. Their first account is
- * therefore refused. If accounts arrive in another way, by a restore or in the data of an older release, the server exits.
+ * therefore refused. So is a restore with accounts. If they are in the data of an older release, the server exits.
  * Safe for many threads.
  */
 final class PortGuard {
@@ -61,14 +61,18 @@ final class PortGuard {
         }
     }
 
+    /** Whether the cluster has a key, needs none, or can make one. */
+    static boolean mayHaveLogin(Settings settings, Peers peers) {
+        return !ClusterPorts.areOpen(settings) || isAlone(settings, peers);
+    }
+
     /** A route that refuses the first account of a cluster that has no key and cannot make one. */
     static LeaderRoute refusingOpenLogin(LeaderRoute leader, Settings settings, Peers peers, BooleanSupplier accounts) {
         return (request, event) -> {
             boolean refused = !accounts.getAsBoolean()
                     && event.apply(Instant.EPOCH) instanceof Event.ChangeAccess change
                     && change.changes().stream().anyMatch(AccountChange.Put.class::isInstance)
-                    && !isAlone(settings, peers)
-                    && ClusterPorts.areOpen(settings);
+                    && !mayHaveLogin(settings, peers);
             return refused
                     ? CompletableFuture.completedStage(
                             new Outcome.Invalid(List.of(new Problem("", ClusterPorts.refusalOfLogin()))))

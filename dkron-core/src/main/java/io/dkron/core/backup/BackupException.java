@@ -12,7 +12,7 @@ public final class BackupException extends RuntimeException {
         INVALID_FILE,
         /** The cluster holds data, and was not told to replace them. */
         NOT_EMPTY,
-        /** A server lacks the key of a secret in the backup. */
+        /** A server lacks the key of a secret in the backup, or the cluster key that its accounts need. */
         MISSING_KEY,
         /** A record is too large for the store, or the jobs for the memory. */
         TOO_LARGE,

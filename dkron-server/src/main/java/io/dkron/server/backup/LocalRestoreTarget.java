@@ -1,5 +1,6 @@
 package io.dkron.server.backup;
 
+import io.dkron.agent.node.ClusterPorts;
 import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.backup.BackupArchive;
 import io.dkron.core.backup.BackupException;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Restores backups on this server. All checks run beside the engine, which stops only for the writes. */
@@ -44,6 +46,7 @@ public final class LocalRestoreTarget implements RestoreTarget {
      * @param directory for temporary files
      * @param jobsHeap how many bytes of memory all jobs together may take
      * @param keyIds of the keys with which this server opens secrets
+     * @param mayHaveLogin false for several nodes without a cluster key, whose servers would exit once they had accounts
      * @param others the other servers that are alive
      */
     public record Parts(
@@ -57,6 +60,7 @@ public final class LocalRestoreTarget implements RestoreTarget {
             FeatureGate features,
             Supplier<Set<String>> keyIds,
             VerifiedAccess.Source access,
+            BooleanSupplier mayHaveLogin,
             Supplier<List<RestoreTarget>> others,
             InstantSource clock) {}
 
@@ -100,6 +104,10 @@ public final class LocalRestoreTarget implements RestoreTarget {
                     new RestorePlan(archive, parts.keyspace(), parts.store().limits(), parts.jobsHeap());
             new StoreRestorer(parts.store(), plan, options, parts.clock()).check();
             RestoreSummary summary = plan.summary(parts.store(), lockedSecrets(plan.secrets(), options));
+            if (!summary.accounts().added().isEmpty() && !parts.mayHaveLogin().getAsBoolean()) {
+                throw new BackupException(
+                        Reason.MISSING_KEY, "the backup has accounts, and " + ClusterPorts.refusalOfLogin());
+            }
             if (!options.dryRun()) {
                 requireAccess(options); // the checks of a large file take a while
                 write(plan, options, summary);

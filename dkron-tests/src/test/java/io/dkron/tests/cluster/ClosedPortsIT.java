@@ -1,10 +1,13 @@
 package io.dkron.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.dkron.agent.config.OwnKey;
 import io.dkron.core.access.Account;
+import io.dkron.core.access.Origin;
+import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.config.Setting;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
@@ -14,6 +17,8 @@ import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.Command;
 import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.InProcessServer;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,6 +97,11 @@ class ClosedPortsIT {
                                 Outcome.Invalid.class,
                                 refusal -> assertThat(refusal.problems().get(0).message())
                                         .contains("dkron agent --encrypt KEY"));
+                byte[] backup = backupWithAToken();
+                RestoreOptions options = new RestoreOptions(false, false, false, false, Origin.LEADER);
+                assertThatThrownBy(() -> server.backupRestores()
+                                .restore(new ByteArrayInputStream(backup), backup.length, options))
+                        .hasMessageContaining("dkron agent --encrypt KEY");
                 assertThat(server.access().all(Account.Kind.TOKEN)).isEmpty();
 
                 assertThat(createAdmin(trusting).done()).isTrue();
@@ -103,6 +113,16 @@ class ClosedPortsIT {
                                 .contains("--trusted-network"));
                 assertThat(second.fatalErrors()).isEmpty();
             }
+        }
+    }
+
+    private byte[] backupWithAToken() throws Exception {
+        try (InProcessServer other = server(3, Map.of())) {
+            Server server = other.ready();
+            assertThat(createAdmin(server).done()).isTrue();
+            ByteArrayOutputStream backup = new ByteArrayOutputStream();
+            server.backups().write(backup);
+            return backup.toByteArray();
         }
     }
 
