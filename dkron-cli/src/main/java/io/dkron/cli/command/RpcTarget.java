@@ -23,6 +23,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ForkJoinPool;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -30,6 +32,9 @@ import picocli.CommandLine.ParameterException;
 
 /** The node that a command calls by RPC: the flags that select it, and the call itself. */
 final class RpcTarget {
+    /** A node logs a refused call, but this command prints the refusal itself. The field keeps the logger's level alive. */
+    private static final Logger REFUSALS = Logger.getLogger("io.dkron.agent.rpc.Tokens");
+
     private static final int PORT = 6868;
     private static final String WRONG_KEY = "--encrypt: must be 16, 24 or 32 bytes in base64";
     private static final int CONNECT_MS = 2_000;
@@ -77,6 +82,7 @@ final class RpcTarget {
 
     /** Calls the first address that accepts a connection. @return the exit code */
     int ask(CommandSpec spec, Asking asking) {
+        REFUSALS.setLevel(Level.OFF);
         PrintWriter err = spec.commandLine().getErr();
         List<String> silent = new ArrayList<>();
         List<RpcSecurity> securities = securities(spec);

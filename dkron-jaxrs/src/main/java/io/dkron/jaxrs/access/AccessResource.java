@@ -179,7 +179,7 @@ public class AccessResource {
 
     private static Response answer(Call call, AccessService.Made made) {
         if (made.secret().isEmpty()) {
-            return OutcomeMapper.of(call, made.outcome());
+            return refusal(call, made.outcome());
         }
         Account account = made.account();
         return call.answer(201, Rendered.json(json -> {
@@ -204,6 +204,16 @@ public class AccessResource {
         return Failures.answered(
                 call,
                 change.thenApply(
-                        outcome -> outcome.done() ? Response.noContent().build() : OutcomeMapper.of(call, outcome)));
+                        outcome -> outcome.done() ? Response.noContent().build() : refusal(call, outcome)));
+    }
+
+    /** The usual response to an invalid input speaks of a job. */
+    private static Response refusal(Call call, Outcome outcome) {
+        if (outcome instanceof Outcome.Invalid invalid
+                && invalid.problems().get(0).field().isEmpty()) {
+            throw ApiProblem.of(
+                    ProblemType.INVALID_ACCOUNT, invalid.problems().get(0).message());
+        }
+        return OutcomeMapper.of(call, outcome);
     }
 }

@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Keeps jobs within the scopes of their secrets, and gives the outcomes that the API of secrets has. */
 public final class SecretHooks implements RecordHooks<Secret> {
@@ -85,10 +87,13 @@ public final class SecretHooks implements RecordHooks<Secret> {
         }
         // A caller who may not edit the job only validates it, for somebody else to save.
         if (caller.may(Role.EDIT, job) && !secret.isAvailableTo(caller, job)) {
-            if (secret.jobs().isEmpty() && secret.callers().isEmpty()) {
+            if (secret.jobs().isEmpty()) {
                 return Optional.of("the secret " + name + " is not available to " + caller.name()
                         + ", since it has no scope; an admin can allow it by: dkron secret set " + name
-                        + " --keep-value --caller " + ServerSaveRule.quoted(caller.name()));
+                        + " --keep-value"
+                        + Stream.concat(secret.callers().stream(), Stream.of(caller.name()))
+                                .map(each -> " --caller " + ServerSaveRule.quoted(each))
+                                .collect(Collectors.joining()));
             }
             return Optional.of("the secret " + name + " is not available to " + caller.name()
                     + ", whose grant does not lie within its scope; an admin can add this name to its callers");

@@ -89,7 +89,8 @@ public record ServerSaveRule(Members members) {
             String roles = caller.grants().stream()
                     .map(each -> " --role " + quoted(each.on(NodeLimit.NONE).toString()))
                     .collect(Collectors.joining());
-            return "with a new token: dkron token revoke " + name + " && dkron token add " + name + roles + nodes;
+            return "with a new token, which also needs --expires-in if the old one had it: dkron token revoke " + name
+                    + " && dkron token add " + name + roles + nodes;
         }
         return "by changing " + grant + " to " + grant.on(wider) + " in the setting "
                 + (kindAndName[0].equals("cert") ? "http-client-grants" : "oidc-grants");
