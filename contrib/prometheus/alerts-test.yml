@@ -181,3 +181,12 @@ tests:
         exp_alerts:
           - exp_labels: {"job": "dkron", "severity": "warning"}
             exp_annotations: {summary: "A calendar leaves a job without further runs; dkron status names the job."}
+  - interval: 1m
+    input_series: [{series: 'dkron_warnings{job="dkron",kind="secret"}', values: 0x20 1x20}]
+    alert_rule_test:
+      - {alertname: DkronSecretKeyMissing, eval_time: 19m}
+      - alertname: DkronSecretKeyMissing
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"job": "dkron", "severity": "warning"}
+            exp_annotations: {summary: "A server lacks the key of a secret; dkron status names the server."}

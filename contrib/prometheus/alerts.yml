@@ -93,3 +93,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "A calendar leaves a job without further runs; dkron status names the job."}
+      - alert: DkronSecretKeyMissing
+        expr: max by (job) (dkron_warnings{kind="secret"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "A server lacks the key of a secret; dkron status names the server."}

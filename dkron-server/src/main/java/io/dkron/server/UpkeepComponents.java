@@ -10,6 +10,7 @@ import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.store.Keys;
 import io.dkron.core.store.Store;
+import io.dkron.core.warning.ResourceWarning;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.backup.BackupMonitor;
 import io.dkron.server.backup.BackupScheduler;
@@ -17,6 +18,7 @@ import io.dkron.server.backup.BackupService;
 import io.dkron.server.backup.BackupStatus;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.notify.ServerAlerter;
+import io.dkron.server.secret.SecretDirectory;
 import io.dkron.server.service.model.CatalogJob;
 import io.dkron.server.warning.CalendarChecker;
 import io.dkron.server.warning.WarningService;
@@ -37,16 +39,19 @@ import java.util.function.BooleanSupplier;
  */
 final class UpkeepComponents {
     private static final Logger LOG = System.getLogger(UpkeepComponents.class.getName());
+    private static final Duration SECRETS_POLL = Duration.ofSeconds(5);
     private static final Duration BACKUP_POLL = Duration.ofSeconds(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final ServerParts parts;
     private final CalendarChecker calendars;
+    private final SecretDirectory secrets;
     private final WarningService warnings;
     private final Optional<BackupScheduler> backups;
 
     UpkeepComponents(ServerParts parts, Store store, ReadSide copy, AccessService access, BackupService backupService) {
         this.parts = parts;
+        secrets = copy.secrets();
         calendars = new CalendarChecker(
                 () -> copy.model().jobs().unordered().stream().map(CatalogJob::job),
                 () -> copy.records().all(StoredKinds.CALENDARS),
@@ -88,6 +93,14 @@ final class UpkeepComponents {
                 NodeWarningChecker.INTERVAL,
                 new NodeWarningChecker(parts.settings(), peers, InstantSource.system()));
         repeat(threads, "calendars", CalendarChecker.INTERVAL, calendars);
+        repeat(
+                threads,
+                "secrets",
+                SECRETS_POLL,
+                () -> NodeWarningChecker.announce(
+                        peers,
+                        ResourceWarning.Kind.SECRET,
+                        secrets.missingKeys().stream().toList()));
         backups.ifPresent(scheduler -> {
             repeat(threads, "backups", BACKUP_POLL, scheduler);
             repeat(

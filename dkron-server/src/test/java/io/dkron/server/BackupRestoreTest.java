@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.dkron.agent.node.NodeData;
+import io.dkron.core.access.Caller;
 import io.dkron.core.access.Origin;
 import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.backfill.BackfillRequest;
@@ -34,6 +35,7 @@ import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.RetryPolicy;
 import io.dkron.core.store.Limits;
 import io.dkron.core.store.MemoryStore;
+import io.dkron.core.warning.ResourceWarning;
 import io.dkron.server.leader.Engines;
 import io.dkron.server.secret.CannotOpenException;
 import io.dkron.server.secret.SecretService;
@@ -55,6 +57,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -299,6 +302,23 @@ class BackupRestoreTest {
 
         assertThat(target.restore(backup, PLAIN).lockedSecrets()).isEmpty();
         assertThat(target.secrets().all()).isEqualTo(source.secrets().all()).hasSize(1);
+    }
+
+    @Test
+    void aServerWarnsWhileItLacksTheKeyOfASecret() throws IOException, CannotOpenException {
+        Node node = new Node("one");
+        node.secrets()
+                .set(request(), "db", Optional.of("value"), Optional.empty(), Optional.empty())
+                .toCompletableFuture()
+                .join();
+        Callable<Boolean> warns = () -> node.server.warnings().visibleTo(Caller.SYSTEM).stream()
+                .anyMatch(warning -> warning.kind() == ResourceWarning.Kind.SECRET);
+
+        Path aside = Files.move(node.data.resolve("secrets.key"), directory.resolve("aside.key"));
+        await().atMost(Duration.ofSeconds(60)).until(warns);
+
+        Files.move(aside, node.data.resolve("secrets.key"));
+        await().atMost(Duration.ofSeconds(60)).until(() -> !warns.call());
     }
 
     private static LeaderRecord commit() {

@@ -16,10 +16,11 @@ public record ResourceWarning(Kind kind, String subject, String text) {
         DISK,
         CERTIFICATE,
         TOKEN,
-        CALENDAR;
+        CALENDAR,
+        SECRET;
 
         /** The kinds whose subject is a node. */
-        public static final List<Kind> OF_NODES = List.of(BACKUP, DISK, CERTIFICATE);
+        public static final List<Kind> OF_NODES = List.of(BACKUP, DISK, CERTIFICATE, SECRET);
 
         public String text() {
             return name().toLowerCase(Locale.ROOT);

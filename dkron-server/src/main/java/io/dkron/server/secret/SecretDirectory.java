@@ -40,6 +40,22 @@ public final class SecretDirectory {
         }
     }
 
+    /** Why jobs with secrets would fail while this server leads; empty if it has the keys of all secrets. */
+    public Optional<String> missingKeys() {
+        List<Secret> secrets = all();
+        try {
+            Set<String> keys = secrets.isEmpty() ? Set.of() : box.keyIds();
+            return secrets.stream().allMatch(secret -> keys.contains(secret.key()))
+                    ? Optional.empty()
+                    : Optional.of(
+                            "it lacks the key of a secret, so jobs that use it fail while this server leads; copy "
+                                    + SealingKeys.FILE
+                                    + " from another server's data directory, or set the secret again");
+        } catch (CannotOpenException e) {
+            return Optional.of(e.getMessage());
+        }
+    }
+
     SecretBox box() {
         return box;
     }

@@ -62,7 +62,7 @@ paths:
                         items:
                           type: object
                           properties:
-                            kind: {type: string, description: 'backup, disk, certificate, token or calendar'}
+                            kind: {type: string, description: 'backup, disk, certificate, token, calendar or secret'}
                             subject: {type: string, description: 'the name of the node, token or job'}
                             text: {type: string}
                   backups:
