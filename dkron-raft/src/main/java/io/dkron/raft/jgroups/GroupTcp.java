@@ -9,6 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jgroups.Address;
+import org.jgroups.Event;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.TCP;
 
@@ -27,6 +28,7 @@ public final class GroupTcp extends TCP {
     private final LongSupplier nanoTime;
     private final Map<Address, Long> failedAt = new ConcurrentHashMap<>();
     private final CountDownLatch firstSend = new CountDownLatch(1);
+    private final SenderReaper senders = new SenderReaper();
     private boolean holdsTimers;
 
     /** Bound to exactly that address and port. */
@@ -42,6 +44,7 @@ public final class GroupTcp extends TCP {
         enableSuspectEvents(true).setSockConnTimeout(CONNECT_MILLIS).tcpNodelay(true);
         // A suspended server must not delay messages to the others.
         nonBlockingSends(true);
+        useVirtualThreads(false); // a few that never yield would stop all others in the process
         logDetails(false);
     }
 
@@ -65,10 +68,25 @@ public final class GroupTcp extends TCP {
     @Override
     public void start() throws Exception {
         super.start();
+        srv.addConnectionListener(senders);
         if (holdsTimers) {
             // A task that is declared as non-blocking runs on the timer's only thread, so all other tasks wait for it.
             var unused = timer.schedule(this::awaitFirstSend, 1, TimeUnit.MILLISECONDS, /* can_block= */ false);
         }
+    }
+
+    @Override
+    public void stop() {
+        super.stop();
+        senders.reap();
+    }
+
+    /** A new view closes the connections to former members. */
+    @Override
+    public Object down(Event event) {
+        Object result = super.down(event);
+        senders.reap();
+        return result;
     }
 
     private void awaitFirstSend() {

@@ -3,6 +3,7 @@ package io.dkron.raft.jgroups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,6 +14,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jgroups.JChannel;
 import org.jgroups.stack.IpAddress;
@@ -36,6 +38,22 @@ class GroupTcpTest {
             }
         }
         throw new AssertionError("the queue has no end");
+    }
+
+    @Test
+    void theSenderOfAConnectionEndsWithTheChannel() throws Exception {
+        GroupTcp tcp = new GroupTcp(LOOPBACK, 0);
+        try (ServerSocket port = new ServerSocket(0, 1, LOOPBACK)) {
+            String name = "sender to 127.0.0.1:" + port.getLocalPort();
+            Callable<Boolean> hasSender = () -> Thread.getAllStackTraces().keySet().stream()
+                    .anyMatch(thread -> thread.getName().startsWith(name));
+            try (JChannel channel = new JChannel(tcp).connect("test")) {
+                assertThat(channel.isConnected()).isTrue();
+                tcp.send(new IpAddress(LOOPBACK, port.getLocalPort()), new byte[] {1}, 0, 1);
+                await().atMost(Duration.ofSeconds(30)).until(hasSender);
+            }
+            await().atMost(Duration.ofSeconds(30)).until(() -> !hasSender.call());
+        }
     }
 
     @Test
