@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jgroups.Event;
 import org.jgroups.JChannel;
+import org.jgroups.View;
 import org.jgroups.stack.IpAddress;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +43,7 @@ class GroupTcpTest {
     }
 
     @Test
-    void theSenderOfAConnectionEndsWithTheChannel() throws Exception {
+    void theSenderOfAConnectionEndsWhenAViewLeavesItsPeerOut() throws Exception {
         GroupTcp tcp = new GroupTcp(LOOPBACK, 0);
         try (ServerSocket port = new ServerSocket(0, 1, LOOPBACK)) {
             String name = "sender to 127.0.0.1:" + port.getLocalPort();
@@ -51,8 +53,11 @@ class GroupTcpTest {
                 assertThat(channel.isConnected()).isTrue();
                 tcp.send(new IpAddress(LOOPBACK, port.getLocalPort()), new byte[] {1}, 0, 1);
                 await().atMost(Duration.ofSeconds(30)).until(hasSender);
+
+                tcp.down(new Event(Event.VIEW_CHANGE, View.create(channel.getAddress(), 2, channel.getAddress())));
+
+                await().atMost(Duration.ofSeconds(30)).until(() -> !hasSender.call());
             }
-            await().atMost(Duration.ofSeconds(30)).until(() -> !hasSender.call());
         }
     }
 
