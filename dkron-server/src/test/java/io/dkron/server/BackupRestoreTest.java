@@ -353,8 +353,15 @@ class BackupRestoreTest {
 
         Node(String keyspace, Map<String, String> more) throws IOException {
             data = Files.createDirectory(directory.resolve(keyspace));
-            Map<String, String> given = new HashMap<>(
-                    Map.of("dkron.node-name", "node1", "dkron.data-dir", data.toString(), "dkron.keyspace", keyspace));
+            Map<String, String> given = new HashMap<>(Map.of(
+                    "dkron.server",
+                    "true",
+                    "dkron.node-name",
+                    "node1",
+                    "dkron.data-dir",
+                    data.toString(),
+                    "dkron.keyspace",
+                    keyspace));
             given.putAll(more);
             server = new Server(new ServerParts(
                     Settings.from(name -> Optional.ofNullable(given.get(name))).orThrow(),

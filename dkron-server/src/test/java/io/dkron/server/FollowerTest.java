@@ -94,8 +94,9 @@ class FollowerTest {
     @BeforeEach
     void start() {
         leader = new Server(new ServerParts(
-                Settings.from(name -> Optional.ofNullable(Map.of("dkron.node-name", "node1", "dkron.server", "true")
-                                .get(name)))
+                Settings.from(name -> Optional.ofNullable(
+                                Map.of("dkron.node-name", "node1", "dkron.server", "true", "dkron.backup-keep", "0")
+                                        .get(name)))
                         .orThrow(),
                 new NodeData.Identity("id", 1),
                 "1.0.0",

@@ -414,7 +414,8 @@ class ServerTest {
     private Server make(Executor loops, ThreadFactory threads) {
         return new Server(new ServerParts(
                 Settings.from(name -> Optional.ofNullable(
-                                Map.of("dkron.node-name", "node1").get(name)))
+                                Map.of("dkron.server", "true", "dkron.node-name", "node1", "dkron.backup-keep", "0")
+                                        .get(name)))
                         .orThrow(),
                 new NodeData.Identity("id", 1),
                 "1.0.0",
