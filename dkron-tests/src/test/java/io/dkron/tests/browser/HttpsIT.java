@@ -216,8 +216,10 @@ class HttpsIT {
                 + "\"executor_config\":{\"command\":\"true\"},\"metadata\":{\"team\":\"%s\"}}";
         assertThat(call(program, "POST", "/v1/jobs", job.formatted("ops")).statusCode())
                 .isEqualTo(403);
-        assertThat(call(program, "POST", "/v1/jobs", job.formatted("billing")).statusCode())
-                .isEqualTo(201);
+        assertThat(call(program, "POST", "/v1/jobs", job.formatted("billing")).body())
+                .contains("can run on the server", "http-client-grants");
+        String onAgents = job.formatted("billing").replaceFirst("\\{", "{\"tags\":{\"dkron_server\":\"false\"},");
+        assertThat(call(program, "POST", "/v1/jobs", onAgents).statusCode()).isEqualTo(201);
         assertThat(ok(dkron(program, "", "job", "history", "invoices", "--changes")))
                 .contains("cert:deploy", "certificate");
     }

@@ -64,7 +64,10 @@ class ChannelExamplesIT {
                         settings,
                         "https://",
                         "http://127.0.0.1:" + receiver.getAddress().getPort() + "/"))
-                .with(Manual.serverFlags("reference/access.md", " --http-addr :8080 --data-dir /var/lib/dkron", ""))
+                .with(Manual.serverFlags(
+                        "reference/access.md",
+                        " --http-cert-file api.pem --http-key-file api.key --data-dir /var/lib/dkron",
+                        ""))
                 .start();
         addAnna();
     }
