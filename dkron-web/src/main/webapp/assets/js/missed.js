@@ -3,7 +3,7 @@
 import { say, sayCount } from './words.js';
 
 const REASONS = ['down', 'no-leader', 'store', 'rollback', 'misfire', 'forbid', 'suspended', 'cordoned', 'queue-full', 'queue-timeout', 'cancelled', 'quarantined',
-    'no-target', 'results-too-large', 'incomplete-period', 'missing-key', 'chain-timeout'];
+    'no-target', 'results-too-large', 'incomplete-period', 'missing-key', 'chain-timeout', 'results-differ'];
 
 /**
  * The words for a record of missed runs, such as "3 missed: there was no leader".

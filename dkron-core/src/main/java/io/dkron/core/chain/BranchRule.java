@@ -63,7 +63,7 @@ public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
         boolean hasReported = end.countsAsSuccess()
                 || !end.exitCodes().isEmpty()
                 || !end.result().isEmpty()
-                || end.oversized();
+                || end.isResultOmitted();
         return end.meets(need.on()) && (need.when().isEmpty() || hasReported);
     }
 
@@ -73,9 +73,9 @@ public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
                 || job.needs().stream().anyMatch(need -> !need.when().isEmpty());
     }
 
-    /** A result that is too large to judge fails the job later, for that reason. */
+    /** An omitted result fails the job later, for that reason. */
     public static boolean holds(Need need, ParentEnd end) {
-        return end.oversized()
+        return end.isResultOmitted()
                 || (need.when().missingKey(end.result()).isEmpty()
                         && need.when().differingKey(end.result()).isEmpty());
     }

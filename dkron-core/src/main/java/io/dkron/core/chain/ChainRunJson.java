@@ -252,8 +252,11 @@ public final class ChainRunJson {
         if (!end.result().isEmpty()) {
             json.name("result").map(end.result());
         }
-        if (end.oversized()) {
+        if (end.isResultOmitted()) {
             json.bool("oversized", true);
+        }
+        if (end.omitted() == ParentEnd.Omitted.CONFLICT) {
+            json.bool("conflict", true);
         }
         end.at().ifPresent(at -> json.time("at", at));
         if (!end.params().isEmpty()) {
@@ -274,11 +277,18 @@ public final class ChainRunJson {
                         .map(code -> Integer.valueOf(((JsonNumber) code).text()))
                         .toList(),
                 in.texts("result"),
-                in.bool("oversized", false),
+                omitted(in),
                 in.time("at"),
                 in.texts("params"),
                 in.integer("run_group", 0, Long.MAX_VALUE, 0),
                 in.bool("excused", false));
+    }
+
+    private static ParentEnd.Omitted omitted(JsonFields in) {
+        if (in.bool("conflict", false)) {
+            return ParentEnd.Omitted.CONFLICT;
+        }
+        return in.bool("oversized", false) ? ParentEnd.Omitted.TOO_LARGE : ParentEnd.Omitted.NO;
     }
 
     private static String constant(JsonFields in) {

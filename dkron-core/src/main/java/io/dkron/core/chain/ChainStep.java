@@ -174,7 +174,7 @@ public record ChainStep(
 
     /** Its failure as a success, with the results that the run has left. */
     public ChainStep marked(String note) {
-        ParentEnd done = new ParentEnd(StepState.SUCCESS, List.of(), status.result(), false);
+        ParentEnd done = new ParentEnd(StepState.SUCCESS, List.of(), status.result(), status.omitted());
         return new ChainStep(
                 job, uid, needs, done, new StepReason(StepReason.MARKED, List.of(), note), run, joined, false, unit);
     }

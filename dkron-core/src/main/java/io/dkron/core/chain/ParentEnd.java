@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * What a follower needs to know about the end of a parent.
  *
  * @param exitCodes of the last attempt on each node, ascending and distinct
- * @param oversized its result was too large to keep beside those of other parents, so no run may start without it
+ * @param omitted why {@code result} is empty although it wrote one; no run may start without it
  * @param at the instant of its chain run, if it is kept for another one; older versions stored none
  * @param params those values of its chain run that the follower, or a job below that, inherits, and its {@link #variant}
  * @param group of its run, if it is kept for another chain run; 0 if that is not known
@@ -28,7 +28,7 @@ public record ParentEnd(
         StepState state,
         List<Integer> exitCodes,
         SortedMap<String, String> result,
-        boolean oversized,
+        Omitted omitted,
         Optional<Instant> at,
         SortedMap<String, String> params,
         long group,
@@ -36,8 +36,17 @@ public record ParentEnd(
     /** No parameter can have such a name, so older versions keep the entry and pass it to no job. */
     private static final String VARIANT_OF = "variant of ";
 
-    public ParentEnd(StepState state, List<Integer> exitCodes, SortedMap<String, String> result, boolean oversized) {
-        this(state, exitCodes, result, oversized, Optional.empty(), Collections.emptySortedMap(), 0, false);
+    /** Why a result is not passed on. */
+    public enum Omitted {
+        NO,
+        /** It was too large to keep beside those of other parents. */
+        TOO_LARGE,
+        /** The nodes of the run wrote different results, and to choose one would be a guess. */
+        CONFLICT
+    }
+
+    public ParentEnd(StepState state, List<Integer> exitCodes, SortedMap<String, String> result, Omitted omitted) {
+        this(state, exitCodes, result, omitted, Optional.empty(), Collections.emptySortedMap(), 0, false);
     }
 
     public ParentEnd {
@@ -51,10 +60,10 @@ public record ParentEnd(
     }
 
     public static ParentEnd of(StepState state) {
-        return new ParentEnd(state, List.of(), Collections.emptySortedMap(), false);
+        return new ParentEnd(state, List.of(), Collections.emptySortedMap(), Omitted.NO);
     }
 
-    /** @param lastAttempts of each node, by its name. The first result counts */
+    /** @param lastAttempts of each node, by its name */
     public static ParentEnd of(StepState state, Collection<Execution> lastAttempts) {
         List<Integer> exitCodes = lastAttempts.stream()
                 .flatMap(
@@ -62,12 +71,20 @@ public record ParentEnd(
                 .distinct()
                 .sorted()
                 .toList();
-        SortedMap<String, String> result = lastAttempts.stream()
+        List<SortedMap<String, String>> results = lastAttempts.stream()
                 .map(Execution::result)
                 .filter(values -> !values.isEmpty())
-                .findFirst()
-                .orElseGet(TreeMap::new);
-        return new ParentEnd(state, exitCodes, result, false);
+                .distinct()
+                .toList();
+        return new ParentEnd(
+                state,
+                exitCodes,
+                results.size() == 1 ? results.get(0) : Collections.emptySortedMap(),
+                results.size() > 1 ? Omitted.CONFLICT : Omitted.NO);
+    }
+
+    public boolean isResultOmitted() {
+        return omitted != Omitted.NO;
     }
 
     public boolean meets(Need.Condition on) {
@@ -96,12 +113,12 @@ public record ParentEnd(
     }
 
     public ParentEnd asExcused() {
-        return new ParentEnd(state, exitCodes, result, oversized, at, params, group, true);
+        return new ParentEnd(state, exitCodes, result, omitted, at, params, group, true);
     }
 
     /** With the result that was too large to keep. */
     public ParentEnd withResult(SortedMap<String, String> values) {
-        return new ParentEnd(state, exitCodes, values, false, at, params, group, excused);
+        return new ParentEnd(state, exitCodes, values, Omitted.NO, at, params, group, excused);
     }
 
     /** The state as a follower's run learns it. */
@@ -112,7 +129,7 @@ public record ParentEnd(
     public ParentEnd withoutResult() {
         return result.isEmpty() && params.isEmpty()
                 ? this
-                : new ParentEnd(state, exitCodes, new TreeMap<>(), true, at, new TreeMap<>(), group, excused);
+                : new ParentEnd(state, exitCodes, new TreeMap<>(), Omitted.TOO_LARGE, at, new TreeMap<>(), group, excused);
     }
 
     /** Whether it was computed for another value of an inherited parameter. */
@@ -124,7 +141,7 @@ public record ParentEnd(
 
     /** With what another chain run needs to know about its own. */
     public ParentEnd from(Instant instant, SortedMap<String, String> values) {
-        return new ParentEnd(state, exitCodes, result, oversized, Optional.of(instant), values, group, excused);
+        return new ParentEnd(state, exitCodes, result, omitted, Optional.of(instant), values, group, excused);
     }
 
     /** Marks it as part of a chain run with other parameters than the defaults. */
@@ -132,7 +149,7 @@ public record ParentEnd(
         SortedMap<String, String> marked = new TreeMap<>(params);
         marked.put(
                 VARIANT_OF + chain.root(), Digests.hex(Json.write(chain.origin().params()), 8));
-        return new ParentEnd(state, exitCodes, result, oversized, at, marked, group, excused);
+        return new ParentEnd(state, exitCodes, result, omitted, at, marked, group, excused);
     }
 
     /** A digest of the parameters of its chain run; empty for the defaults, or if an older version stored it. */
@@ -152,11 +169,11 @@ public record ParentEnd(
     ParentEnd summary() {
         SortedMap<String, String> marks = new TreeMap<>(params);
         marks.keySet().removeIf(name -> !name.startsWith(VARIANT_OF));
-        return new ParentEnd(state, exitCodes, Collections.emptySortedMap(), false, at, marks, group, excused);
+        return new ParentEnd(state, exitCodes, Collections.emptySortedMap(), Omitted.NO, at, marks, group, excused);
     }
 
     public ParentEnd withGroup(long number) {
-        return new ParentEnd(state, exitCodes, result, oversized, at, params, number, excused);
+        return new ParentEnd(state, exitCodes, result, omitted, at, params, number, excused);
     }
 
     /** Whether the other run did the same work and started later, although it has ended first. */

@@ -77,6 +77,8 @@ public record StepReason(String code, List<JobName> parents, String note) {
     public static final String DELETED = "deleted";
     public static final String RESULTS_TOO_LARGE = "results-too-large";
 
+    public static final String RESULTS_DIFFER = "results-differ";
+
     public StepReason {
         parents = List.copyOf(parents);
     }
@@ -127,6 +129,7 @@ public record StepReason(String code, List<JobName> parents, String note) {
             case INACTIVE -> "it was disabled, or outside starts_at and expires_at";
             case LOST -> "its node was out of reach";
             case DELETED -> "the job was deleted";
+            case RESULTS_DIFFER -> "the nodes of a parent wrote different results; let only one write it, or all the same";
             case RESULTS_TOO_LARGE -> "the results of its parents are too large together";
             case NOT_JUDGED -> "it or the chain run was quarantined";
             case "overlap" -> "an earlier run of it had not ended";

@@ -55,7 +55,9 @@ public record MissedFirings(
         /** A parent's result lacked a key that the job's {@code when} names. */
         MISSING_KEY("missing-key"),
         /** The job's {@code chain_timeout} passed before it could start. */
-        CHAIN_TIMEOUT("chain-timeout");
+        CHAIN_TIMEOUT("chain-timeout"),
+        /** The nodes of a parent wrote different results. */
+        RESULTS_DIFFER("results-differ");
 
         private final String text;
 

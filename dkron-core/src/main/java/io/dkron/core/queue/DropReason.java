@@ -23,7 +23,8 @@ public enum DropReason {
     JOB_DELETED("the job was deleted while it waited"),
     ROLLBACK("the store went back in time, so it is unknown whether it ran"),
     MISSING_KEY("a result lacks a key that its condition needs"),
-    CHAIN_TIMEOUT("its chain_timeout had passed");
+    CHAIN_TIMEOUT("its chain_timeout had passed"),
+    RESULTS_DIFFER("the nodes of a parent wrote different results");
 
     private final String description;
 
@@ -65,6 +66,7 @@ public enum DropReason {
             case QUEUE_FULL -> Optional.of(MissedFirings.Reason.QUEUE_FULL);
             case NO_TARGET -> Optional.of(MissedFirings.Reason.NO_TARGET);
             case RESULTS_TOO_LARGE -> Optional.of(MissedFirings.Reason.RESULTS_TOO_LARGE);
+            case RESULTS_DIFFER -> Optional.of(MissedFirings.Reason.RESULTS_DIFFER);
             case MISSING_KEY -> Optional.of(MissedFirings.Reason.MISSING_KEY);
             case CHAIN_TIMEOUT -> Optional.of(MissedFirings.Reason.CHAIN_TIMEOUT);
             case ROLLBACK -> Optional.of(MissedFirings.Reason.ROLLBACK);

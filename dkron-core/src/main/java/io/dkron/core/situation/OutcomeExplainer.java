@@ -128,6 +128,7 @@ record OutcomeExplainer(JobFacts facts, TimeFormatter times) {
             case QUARANTINED -> job + " was quarantined";
             case NO_TARGET -> "no node or worker could run it";
             case RESULTS_TOO_LARGE -> "the results of its parents were too large";
+            case RESULTS_DIFFER -> DropReason.RESULTS_DIFFER.description();
             case MISSING_KEY -> DropReason.MISSING_KEY.description();
             case CHAIN_TIMEOUT -> DropReason.CHAIN_TIMEOUT.description();
             case INCOMPLETE_PERIOD -> "its parents had not all succeeded for that period";

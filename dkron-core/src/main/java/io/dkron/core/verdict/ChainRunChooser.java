@@ -284,7 +284,7 @@ final class ChainRunChooser {
     Optional<Verdict> parentWithoutResult(ChainRunSteps chain, Job job, ParentVerdicts parents) {
         return parents.met()
                 .filter(parent -> parent.run()
-                        .filter(run -> run.end().oversized())
+                        .filter(run -> run.end().isResultOmitted())
                         .filter(run -> Optional.ofNullable(chain.steps().get(parent.job()))
                                 .flatMap(ChainStep::run)
                                 .filter(own -> own.group() == run.group())

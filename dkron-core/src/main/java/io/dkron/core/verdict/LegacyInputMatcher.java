@@ -114,12 +114,12 @@ record LegacyInputMatcher(
         return input.map(own -> own.upstream().get(parent.name().value())).flatMap(got -> {
             List<OutcomeRecord> writers = runs.stream()
                     .filter(other ->
-                            other.end().oversized() || other.end().result().equals(got))
+                            other.end().isResultOmitted() || other.end().result().equals(got))
                     .toList();
             if (writers.isEmpty() && runs.size() > 1) {
                 return Optional.of(0L);
             }
-            return writers.size() == 1 && !writers.get(0).end().oversized()
+            return writers.size() == 1 && !writers.get(0).end().isResultOmitted()
                     ? Optional.of(writers.get(0).group())
                     : Optional.empty();
         });

@@ -184,7 +184,8 @@ final class OutcomeIndex {
         Optional<OutcomeRecord.Run> kept = executed.flatMap(OutcomeRecord::run);
         ParentEnd end = record.end();
         return record.with(
-                end.oversized() && executed.isPresent()
+                end.omitted() == ParentEnd.Omitted.TOO_LARGE
+ && executed.filter(run -> !run.end().isResultOmitted()).isPresent()
                         ? end.withResult(executed.get().end().result())
                         : end,
                 record.run()

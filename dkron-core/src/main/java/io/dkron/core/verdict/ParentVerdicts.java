@@ -121,7 +121,7 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
                         .filter(parent -> parent.state() != VerdictState.NOT_NEEDED)
                         .flatMap(parent -> parent
                                 .end()
-                                .filter(end -> !end.oversized() && BranchRule.isJudged(need, end))
+                                .filter(end -> !end.isResultOmitted() && BranchRule.isJudged(need, end))
                                 .flatMap(end -> need.when().missingKey(end.result()))
                                 .map(key -> Map.entry(parent, key))
                                 .stream()))

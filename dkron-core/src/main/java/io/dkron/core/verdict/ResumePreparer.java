@@ -305,7 +305,7 @@ public record ResumePreparer(VerdictReader verdicts) {
         return verdict.run()
                 .filter(run -> verdict.state() == VerdictState.SUCCESS
                         && run.run().isPresent()
-                        && !run.end().oversized());
+                        && !run.end().isResultOmitted());
     }
 
     /** The step with the parents that it has been given since and that have succeeded, so that it starts with their results. */

@@ -72,7 +72,7 @@ record StalenessRule(OutcomeRecord own, Function<JobName, List<Verdict>> above, 
     }
 
     private static boolean hasResult(OutcomeRecord run) {
-        return !run.end().result().isEmpty() || run.end().oversized();
+        return !run.end().result().isEmpty() || run.end().isResultOmitted();
     }
 
     /** If both are from before a restore, the job may have run again in the time that is lost. */

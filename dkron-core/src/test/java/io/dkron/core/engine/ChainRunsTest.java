@@ -1,5 +1,6 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.chain.ParentEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.access.Role;
@@ -220,21 +221,32 @@ class ChainRunsTest {
         assertThat(chains.states()).isEqualTo("a=failed cleanup=running");
     }
 
-    @Test
-    void theFirstNodeByNameSuppliesTheResultAfterAllHaveEnded() {
+    private void reportFromThreeNodes(Map<String, Map<String, String>> results) {
         bench.members(bench.member("node1"), bench.member("b"), bench.member("c"));
         bench.save(Bench.manual("a"));
         chains.save("next", "a");
         bench.run("a");
         List<RunOrder> orders = new ArrayList<>(bench.orders);
         bench.orders.clear();
-        for (String node : List.of("c", "b", "node1")) {
+        for (RunOrder order : orders) {
             assertThat(bench.executions("next")).isEmpty();
-            orders.stream()
-                    .filter(order -> order.key().node().equals(node))
-                    .forEach(order -> chains.report(order, 0, Map.of("NODE", node)));
+            chains.report(order, 0, results.getOrDefault(order.key().node(), Map.of()));
         }
-        assertThat(chains.order("next").variables().environment()).containsEntry("DKRON_FROM_A_NODE", "b");
+    }
+
+    @Test
+    void theResultOnWhichTheNodesAgreeIsPassedOnAfterAllHaveEnded() {
+        reportFromThreeNodes(Map.of("c", Map.of("ROWS", "5"), "node1", Map.of("ROWS", "5")));
+        assertThat(chains.order("next").variables().environment()).containsEntry("DKRON_FROM_A_ROWS", "5");
+    }
+
+    @Test
+    void aFollowerFailsWithoutStartingIfTheNodesWroteDifferentResults() {
+        reportFromThreeNodes(Map.of("c", Map.of("ROWS", "5"), "node1", Map.of("ROWS", "7")));
+        assertThat(bench.orders).isEmpty();
+        assertThat(chains.states()).isEqualTo("a=success next=failed");
+        assertThat(chains.step("next").reason().code()).isEqualTo("results-differ");
+        assertThat(chains.step("a").end().omitted()).isEqualTo(ParentEnd.Omitted.CONFLICT);
     }
 
     @Test

@@ -189,7 +189,11 @@ record FollowerStarter(
         RunInput input = plain.withUnit(unit)
                 .withUsed(
                         new UsedRunFinder(parents.jobs()).of(entry, step.needs(), unit, withGroups(chain, ends, step)));
-        if (!inputs.fits(ends) || ends.values().stream().anyMatch(ParentEnd::oversized)) {
+        if (ends.values().stream().anyMatch(end -> end.omitted() == ParentEnd.Omitted.CONFLICT)) {
+            admission.drop(entry, run.withInput(input), DropReason.RESULTS_DIFFER, now);
+            return false;
+        }
+        if (!inputs.fits(ends) || ends.values().stream().anyMatch(ParentEnd::isResultOmitted)) {
             writes.warn("dependent not started: the results of its parents take more than "
                     + inputs.sizes().upstream() + " bytes job=" + entry.name());
             admission.drop(entry, run.withInput(input), DropReason.RESULTS_TOO_LARGE, now);

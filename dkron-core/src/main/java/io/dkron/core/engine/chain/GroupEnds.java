@@ -44,7 +44,7 @@ final class GroupEnds {
             case TAKEN_OVER -> step.become(StepState.CANCELLED, StepReason.of(StepReason.TAKEN_OVER));
             case JOB_DELETED -> step.become(StepState.CANCELLED, StepReason.of(StepReason.DELETED));
             case JOB_DISABLED, INACTIVE -> step.become(StepState.SKIPPED, StepReason.of(StepReason.INACTIVE));
-            case RESULTS_TOO_LARGE, MISSING_KEY, CHAIN_TIMEOUT ->
+            case RESULTS_TOO_LARGE, RESULTS_DIFFER, MISSING_KEY, CHAIN_TIMEOUT ->
                 step.become(StepState.FAILED, StepReason.of(reason.text()));
             case ROLLBACK -> step.become(StepState.UNKNOWN, StepReason.of(reason.text()));
             case OVERLAP, SUSPENDED, QUARANTINED, CORDONED, QUEUE_FULL, NO_TARGET, TIMED_OUT, SUPERSEDED ->

@@ -118,7 +118,7 @@ public final class MissedRunReporter {
                 .filter(at -> !at.isAfter(now))
                 .filter(at -> switch (reason) {
                     // These lose one run after the other until somebody acts.
-                    case QUEUE_FULL, QUEUE_TIMEOUT, RESULTS_TOO_LARGE -> now.isBefore(at.plus(BACKLOG_INTERVAL));
+                    case QUEUE_FULL, QUEUE_TIMEOUT, RESULTS_TOO_LARGE, RESULTS_DIFFER -> now.isBefore(at.plus(BACKLOG_INTERVAL));
                     // Its instant is two periods old. Rounds can be much shorter than any period.
                     case INCOMPLETE_PERIOD ->
                         entry.definition().isSet(JobFields.JOIN_PERIOD)
@@ -204,6 +204,7 @@ public final class MissedRunReporter {
             case QUARANTINED -> "the job was quarantined";
             case NO_TARGET -> "no member matches the job";
             case RESULTS_TOO_LARGE -> "the results of its parents are too large";
+            case RESULTS_DIFFER -> DropReason.RESULTS_DIFFER.description();
             case MISSING_KEY -> DropReason.MISSING_KEY.description();
             case CHAIN_TIMEOUT -> DropReason.CHAIN_TIMEOUT.description();
             case INCOMPLETE_PERIOD -> "its parents have not all succeeded for that period";

@@ -135,6 +135,7 @@ paths:
                         - incomplete-period
                         - missing-key
                         - chain-timeout
+                        - results-differ
                     count: {type: integer, format: int64}
                     first: {type: string, format: date-time}
                     last: {type: string, format: date-time}
@@ -426,6 +427,7 @@ components:
             - incomplete-period
             - missing-key
             - chain-timeout
+            - results-differ
         count: {type: integer, format: int64}
         first: {type: string, format: date-time}
         last: {type: string, format: date-time}
