@@ -25,15 +25,16 @@ final class CappedFieldWarnings {
     private static void retryDelays(JobDefinition job, Problems warnings) {
         RetryPolicy policy = job.retry();
         boolean setsBackoff = policy.backoff() > 1 && job.isSet(JobFields.RETRY_BACKOFF);
-        double first = GoDuration.parse(policy.delay()).orElse(Duration.ZERO).toNanos();
-        double max = policy.longestDelay().orElse(GoDuration.MAX).toNanos();
+        Duration first = GoDuration.parse(policy.delay()).orElse(Duration.ZERO);
+        int room = GoDuration.parse(policy.maxDelay()).orElse(GoDuration.MAX).compareTo(first);
+        boolean setsMax = job.isSet(JobFields.RETRY_MAX_DELAY);
         // A maximum that the job sets above the first delay is meant to end the growth.
-        boolean meant = policy.maxDelay().isEmpty() || job.isSet(JobFields.RETRY_MAX_DELAY) && max > first;
-        String cuts = "retry_max_delay (" + policy.maxDelay() + ") cuts ";
-        if (first > max) {
-            warnings.add("retry_max_delay", cuts + "retry_delay (" + policy.delay() + "): raise retry_max_delay");
+        boolean meant = setsMax && room > 0;
+        String max = "retry_max_delay (" + policy.maxDelay() + ")";
+        if (setsMax && room < 0) {
+            warnings.add("retry_max_delay", max + " is below retry_delay, so each delay is " + policy.delay());
         } else if (policy.reachesMaximum() && setsBackoff && !meant) {
-            warnings.add("retry_max_delay", cuts + "the delays that retry_backoff gives: raise retry_max_delay");
+            warnings.add("retry_max_delay", max + " cuts the delays that retry_backoff gives: raise retry_max_delay");
         }
     }
 

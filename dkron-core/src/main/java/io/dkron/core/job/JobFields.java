@@ -219,8 +219,8 @@ public final class JobFields {
 
     public static final JobField<String> RETRY_MAX_DELAY = field(
                     "retry_max_delay", duration(), FieldGroup.RETRIES, "Maximum delay")
-            .help("Limits the delays, before the jitter. The default gives way to a longer first delay, and to a"
-                    + " backoff factor that the job sets. Empty: no limit.")
+            .help("The delays grow up to this, before the jitter. A job that sets a backoff factor has no limit by"
+                    + " default. Empty: no limit.")
             .example("10m")
             .defaultValue(RetryPolicy.NONE.maxDelay())
             .advanced()

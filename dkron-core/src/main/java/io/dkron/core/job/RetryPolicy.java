@@ -4,7 +4,6 @@ import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * When failed attempts are repeated.
@@ -27,12 +26,10 @@ public record RetryPolicy(int retries, String delay, String maxDelay, double bac
         Objects.requireNonNull(maxDelay, "maxDelay");
     }
 
-    /** The maximum pause; empty if there is none. The default does not shorten the first pause. */
+    /** The pause at which the growth ends; empty if there is none. It is never shorter than the first pause. */
     public Optional<Duration> longestDelay() {
-        Optional<Duration> max = GoDuration.parse(maxDelay);
-        return maxDelay.equals(NONE.maxDelay)
-                ? Stream.concat(max.stream(), GoDuration.parse(delay).stream()).max(Duration::compareTo)
-                : max;
+        Duration first = GoDuration.parse(delay).orElse(Duration.ZERO);
+        return GoDuration.parse(maxDelay).map(max -> max.compareTo(first) < 0 ? first : max);
     }
 
     /** Whether the maximum shortens the pause before the last retry. */

@@ -27,8 +27,8 @@ class CappedFieldWarningsTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "'retries':1,'retry_delay':'5m','retry_max_delay':'1m' | retry_max_delay (1m) cuts retry_delay (5m)",
-                "'retries':1,'retry_delay':'1s','retry_max_delay':'0s' | retry_max_delay (0s) cuts retry_delay",
+                "'retries':1,'retry_delay':'5m','retry_max_delay':'1m' | retry_max_delay (1m) is below retry_delay, so each delay is 5m",
+                "'retries':1,'retry_delay':'1s','retry_max_delay':'0s' | retry_max_delay (0s) is below retry_delay",
                 "'retries':3,'retry_delay':'10s','retry_backoff':3,'retry_max_delay':'60s' | cuts the delays that retry_backoff gives",
                 "'retries':2,'retry_delay':'5m','retry_max_delay':'5m','retry_backoff':3 | (5m) cuts the delays",
                 "'timeout':'5m','executor':'http','executor_config':{'timeout':'30'} | executor_config.timeout (30s) cuts timeout (5m)",

@@ -22,11 +22,14 @@ class ImpliedValuesTest {
     }
 
     @Test
-    void aLongDelayRaisesOnlyTheDefaultMaximum() {
+    void noMaximumShortensTheFirstDelay() {
         assertThat(parse("'retry_delay':'5m'").retry().longestDelay()).contains(Duration.ofMinutes(5));
         assertThat(parse("'retry_delay':'5s'").retry().longestDelay()).contains(Duration.ofMinutes(1));
-        assertThat(parse("'retry_delay':'5m','retry_max_delay':'2m'").retry().longestDelay())
-                .contains(Duration.ofMinutes(2));
+        assertThat(List.of("60s", "1m", "2m"))
+                .allSatisfy(max -> assertThat(parse("'retry_delay':'5m','retry_max_delay':'" + max + "'")
+                                .retry()
+                                .longestDelay())
+                        .contains(Duration.ofMinutes(5)));
     }
 
     @Test

@@ -66,9 +66,11 @@ public record PlannedRun(
         Optional<Duration> delay = duration("retry_delay");
         boolean grows = factor instanceof Number && backoff > 1 && (backoff != RETRY_BACKOFF || delay.isPresent());
         Duration first = delay.orElse(task.isPresent() || grows ? FIRST_RETRY_DELAY : Duration.ZERO);
-        long longest = duration("retry_max_delay")
-                .map(Duration::toNanos)
-                .orElse(grows ? Long.MAX_VALUE : Math.max(first.toNanos(), MAX_RETRY_DELAY.toNanos()));
+        long longest = Math.max(
+                first.toNanos(),
+                duration("retry_max_delay")
+                        .map(Duration::toNanos)
+                        .orElse(grows ? Long.MAX_VALUE : MAX_RETRY_DELAY.toNanos()));
         return Duration.ofNanos((long) Math.min(first.toNanos() * Math.pow(backoff, attempt - 1), longest));
     }
 
