@@ -16,6 +16,12 @@ test('a job with the defaults of the API keeps them', () => {
     });
 });
 
+test('a command in which only the last part counts says so', () => {
+    const withCommand = (command) => exported({ name: 'a', executor: 'shell', executor_config: { shell: 'true', command } });
+    assert.equal(withCommand('dump | gzip').last_command_decides, true);
+    assert.equal(withCommand('dump && gzip\n').last_command_decides, undefined);
+});
+
 test('stated values are exported unchanged', () => {
     const job = {
         name: 'a', schedule: '@daily', tags: { role: 'web:1' }, misfire_grace: '1h', executor: 'http',

@@ -15,6 +15,9 @@ export function exportedText(job) {
     if (job.executor === 'http') {
         file.executor_config = { expectCode: '', redirects: '', ...job.executor_config };
     }
+    if (job.executor_config?.shell && /[|;\n]/.test(job.executor_config.command?.trim() ?? '')) {
+        file.last_command_decides = true;
+    }
     return JSON.stringify(file, null, 2);
 }
 

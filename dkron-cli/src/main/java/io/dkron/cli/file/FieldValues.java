@@ -72,7 +72,7 @@ final class FieldValues {
     }
 
     private Object field(String name, Object value) {
-        Optional<ValueSchema> schema = name.equals(SafeDefaults.ALL_NODES)
+        Optional<ValueSchema> schema = SafeDefaults.FILE_KEYS.contains(name)
                 ? Optional.of(ValueSchema.of(Type.BOOLEAN))
                 : JobFields.named(name).map(JobField::schema);
         return schema.isPresent() ? typed(name, schema.get(), retyped(schema.get(), value)) : plain(name, value);

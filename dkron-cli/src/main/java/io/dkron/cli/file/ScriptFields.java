@@ -1,7 +1,10 @@
 package io.dkron.cli.file;
 
 import io.dkron.cli.file.FieldValues.Written;
+import io.dkron.core.job.ComputedField;
 import io.dkron.core.job.JobScript;
+import io.dkron.core.job.SafeDefaults;
+import io.dkron.core.job.ShellScript;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.text.GoBool;
@@ -32,6 +35,9 @@ final class ScriptFields {
     static Map<String, Object> expand(Map<String, Object> written, List<Problem> problems) {
         Map<String, Object> job = new LinkedHashMap<>(written);
         Optional<Object> run = Optional.ofNullable(job.remove(RUN));
+        // A job as the API returns it is complete, so it is applied as it is.
+        boolean lastDecides = GoBool.isTrue(text(job, SafeDefaults.LAST_COMMAND_DECIDES))
+                || job.containsKey(ComputedField.SUCCESS_COUNT.jsonName());
         if (run.isPresent() && isNull(job.get("executor"))) {
             job.put("executor", new Written("shell", "shell"));
         }
@@ -54,7 +60,7 @@ final class ScriptFields {
         } else if (config.get(JobScript.KEY) instanceof Written script && script.joinsLines()) {
             problems.add(new Problem(SCRIPT, JOINS_LINES + "write it after script: |" + CONTINUATION));
         } else if (config.get("command") instanceof Written command) {
-            commandProblem(command, GoBool.isTrue(text(config, "shell")))
+            commandProblem(command, GoBool.isTrue(text(config, "shell")), lastDecides)
                     .ifPresent(why -> problems.add(new Problem(COMMAND, why)));
         }
         return job;
@@ -78,7 +84,7 @@ final class ScriptFields {
         return JobScript.problem(Map.of(JobScript.KEY, script.text())).map(why -> why + "; write it after run: |");
     }
 
-    private static Optional<String> commandProblem(Written command, boolean shell) {
+    private static Optional<String> commandProblem(Written command, boolean shell, boolean lastDecides) {
         if (JobScript.hasShebang(command.text())) {
             return Optional.of("begins with #!, which has no effect in a command; " + USE_RUN);
         }
@@ -86,7 +92,10 @@ final class ScriptFields {
             return Optional.of(JOINS_LINES + "write it on one line, or " + USE_RUN + CONTINUATION);
         }
         if (shell) {
-            return Optional.empty();
+            return lastDecides || !ShellScript.hasSeveralCommands(without("'\"", command.text()))
+                    ? Optional.empty()
+                    : Optional.of("has a pipe, ; or a line break, so the job would succeed after a failure; " + USE_RUN
+                            + ", or give the job " + SafeDefaults.LAST_COMMAND_DECIDES + ": true");
         }
         if (without("'\"", command.text().strip()).contains("\n")) {
             return Optional.of("has several lines, but without a shell they are the arguments of one program;"

@@ -2,6 +2,7 @@ package io.dkron.cli.importing;
 
 import io.dkron.agent.yaml.YamlWriter;
 import io.dkron.cli.print.Safe;
+import io.dkron.core.job.SafeDefaults;
 import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,6 @@ record ImportedJob(List<String> remarks, List<String> warnings, Map<String, Obje
     String yaml() {
         return Stream.concat(remarks.stream(), warnings.stream().map(warning -> "warning: " + warning))
                 .map(line -> "# " + Safe.text(line.replace('\t', ' ')) + "\n")
-                .collect(Collectors.joining("", "---\n", YamlWriter.write(fields)));
+                .collect(Collectors.joining("", "---\n", YamlWriter.write(SafeDefaults.withCommandAsItIs(fields))));
     }
 }

@@ -22,6 +22,8 @@ public final class FileSchemaBuilder {
     private static final String RUN_HELP =
             "A script that stops at its first error, also in a pipe. It may begin with #!.";
     private static final String ALL_NODES_HELP = "The job runs on all matching nodes instead of one.";
+    private static final String LAST_COMMAND_HELP =
+            "Accepts a command with shell that succeeds after a failure in a pipe or an earlier command.";
     private static final String DURATION = "^([-+]?([0-9.]+(ns|us|\\u00b5s|\\u03bcs|ms|s|m|h|d))+|0)?$";
 
     /** Whether it describes a pipeline, in which a variable or null can stand for any value. */
@@ -62,6 +64,7 @@ public final class FileSchemaBuilder {
         Map<String, Object> properties = new FileSchemaBuilder(false).fields();
         properties.put("run", described(SCALAR, RUN_HELP));
         properties.put(SafeDefaults.ALL_NODES, described(Map.of("type", "boolean"), ALL_NODES_HELP));
+        properties.put(SafeDefaults.LAST_COMMAND_DECIDES, described(Map.of("type", "boolean"), LAST_COMMAND_HELP));
         // An exported job has them, and the server ignores them.
         JobJson.computedFields().forEach(field -> properties.put(field, Map.of("readOnly", true)));
         return object(properties, "name");
@@ -90,6 +93,9 @@ public final class FileSchemaBuilder {
         keys.put("steps", described(arrayOf(ref("step")), "Each becomes a job."));
         keys.put("run", described(anyOf(SCALAR, NULL), RUN_HELP));
         keys.put("all_nodes", described(nullable(builder.value(JobFields.DISABLED.schema())), ALL_NODES_HELP));
+        keys.put(
+                SafeDefaults.LAST_COMMAND_DECIDES,
+                described(nullable(builder.value(JobFields.DISABLED.schema())), LAST_COMMAND_HELP));
         keys.put(
                 "repeat",
                 described(mapOf(arrayOf(SCALAR)), "One copy of the step for each combination of these values."));

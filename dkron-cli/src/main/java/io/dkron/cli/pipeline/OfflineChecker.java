@@ -40,7 +40,7 @@ public final class OfflineChecker {
         }
         List<Problem> unknown = job.fields().keySet().stream()
                 .filter(key -> !JobFields.names().contains(key)
-                        && !key.equals(SafeDefaults.ALL_NODES)
+                        && !SafeDefaults.FILE_KEYS.contains(key)
                         && !JobJson.computedFields().contains(key))
                 .map(key -> new Problem(key, "is not a field of a job" + advice(key)))
                 .toList();

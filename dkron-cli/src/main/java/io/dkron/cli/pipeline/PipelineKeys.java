@@ -37,7 +37,8 @@ final class PipelineKeys {
                             !List.of("name", "needs", "parent_job", "ephemeral").contains(field))
                     .toList(),
             "run",
-            "all_nodes");
+            "all_nodes",
+            "last_command_decides");
     static final List<String> STEP = join(DEFAULTS, "name", "needs", "repeat");
     static final List<String> USE = List.of("use", "name", "needs", "repeat", "vars");
     static final List<String> NEED = JobFields.NEEDS.schema().items().orElseThrow().keys().stream()

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /** Turns the steps of one pipeline into the fields of jobs. Immutable. */
 final class StepConverter {
     /** They are no fields of a job, but are read as in a job file. */
-    private static final Set<String> FILE_KEYS = Set.of("run", SafeDefaults.ALL_NODES);
+    private static final Set<String> FILE_KEYS =
+            Set.of("run", SafeDefaults.ALL_NODES, SafeDefaults.LAST_COMMAND_DECIDES);
 
     private final String pipeline;
     private final SourceValue top;

@@ -34,6 +34,16 @@ class ScriptFilesTest extends CommandTest {
         assertThat(server.job("a").executorConfig()).containsOnlyKeys("script").containsValue("#!/bin/bash\na | b\n");
     }
 
+    @Test
+    void theExportOfACommandWithAPipeIsAppliedUnchanged() {
+        server.store("""
+                {"name":"a","schedule":"@manually","executor":"shell","executor_config":{"shell":"true","command":"a | b"}}""");
+        String exported = dkron("job", "get", "a", "-o", "yaml").ends(0).out();
+
+        dkron("apply", "-f", file("a.yaml", exported)).ends(0);
+        assertThat(server.job("a").executorConfig()).containsEntry("command", "a | b");
+    }
+
     static Stream<Arguments> ambiguous() {
         return Stream.of(
                 arguments("run: a\n  b", "run: is written on several lines"),
@@ -53,6 +63,9 @@ class ScriptFilesTest extends CommandTest {
                 arguments(COMMAND + "a\n    b\n  shell: true", "command: is written on several lines"),
                 arguments(COMMAND + "\"#!/bin/bash\\na\"\n  shell: true", "command: begins with #!"),
                 arguments(COMMAND + "|\n    a\n    b", "command: has several lines"),
+                arguments(COMMAND + "a | b\n  shell: true", "command: has a pipe"),
+                arguments(COMMAND + "a; b\n  shell: true\nlast_command_decides: false", "command: has a pipe"),
+                arguments(COMMAND + "|\n    a\n    b\n  shell: true", "command: has a pipe"),
                 arguments(COMMAND + "touch $DKRON_JOB", "command: has a $DKRON_ variable"),
                 arguments(COMMAND + "touch \"it's ${DKRON_JOB}\"", "command: has a $DKRON_ variable"));
     }
@@ -74,7 +87,8 @@ class ScriptFilesTest extends CommandTest {
                 "run: !!str a",
                 "run: a\ndescription: >\n  a\n  b",
                 COMMAND + "|\n    a",
-                COMMAND + "|\n    a\n    b $DKRON_JOB\n  shell: true",
+                COMMAND + "|\n    a\n    b $DKRON_JOB\n  shell: true\nlast_command_decides: true",
+                COMMAND + "a 'b;c' \"d|e\" && f || g\n  shell: true",
                 COMMAND + "|\n    sh -c 'a\n    b $DKRON_JOB'",
                 "run: a ${x} ${HOME}\nexecutor_config: {env: {x: 2}}"
             })

@@ -167,7 +167,7 @@ final class JobReader {
     private static Set<String> known() {
         Set<String> names = new LinkedHashSet<>(JobFields.names());
         names.addAll(JobJson.computedFields());
-        names.add(SafeDefaults.ALL_NODES);
+        names.addAll(SafeDefaults.FILE_KEYS);
         return Collections.unmodifiableSet(names);
     }
 }

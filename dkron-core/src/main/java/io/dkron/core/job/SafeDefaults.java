@@ -6,6 +6,7 @@ import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.schedule.At;
+import io.dkron.core.text.GoBool;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +22,12 @@ import java.util.TreeMap;
 public final class SafeDefaults {
     /** The key by which a job says whether it runs on all matching nodes. It is not stored: the count in the tags says that. */
     public static final String ALL_NODES = "all_nodes";
+
+    /** The key by which a file accepts that a command with a shell ignores all failures but the last. It is not stored. */
+    public static final String LAST_COMMAND_DECIDES = "last_command_decides";
+
+    /** What a file says about a job beside its fields. */
+    public static final List<String> FILE_KEYS = List.of(ALL_NODES, LAST_COMMAND_DECIDES);
 
     private static final String TAGS = JobFields.TAGS.jsonName();
     private static final String GRACE = JobFields.MISFIRE_GRACE.jsonName();
@@ -65,7 +72,7 @@ public final class SafeDefaults {
 
     /** For an export: the stored job with the statements that keep {@link #apply} from changing it. */
     public static Map<String, Object> explicit(Map<String, Object> stored) {
-        Map<String, Object> result = new LinkedHashMap<>(stored);
+        Map<String, Object> result = withCommandAsItIs(stored);
         if (runsOnAllMatchingNodes(stored)) {
             result.put(ALL_NODES, true);
         }
@@ -76,6 +83,18 @@ public final class SafeDefaults {
             Map<String, Object> config = section(stored, CONFIG);
             HTTP.keySet().forEach(key -> config.putIfAbsent(key, ""));
             result.put(CONFIG, config);
+        }
+        return result;
+    }
+
+    /** The job with {@link #LAST_COMMAND_DECIDES}, if a file could need that for its command. */
+    public static Map<String, Object> withCommandAsItIs(Map<String, Object> job) {
+        Map<String, Object> result = new LinkedHashMap<>(job);
+        Map<String, Object> config = section(job, CONFIG);
+        if (GoBool.isTrue(String.valueOf(config.get("shell")))
+                && config.get("command") instanceof String command
+                && ShellScript.hasSeveralCommands(command)) {
+            result.put(LAST_COMMAND_DECIDES, true);
         }
         return result;
     }

@@ -2,11 +2,18 @@ package io.dkron.core.job;
 
 import java.util.regex.Pattern;
 
-/** Line ends of shell scripts. Stateless. */
+/** The text of shell scripts. Stateless. */
 public final class ShellScript {
     private static final Pattern UNIX_END = Pattern.compile("(?<!\\r)\\n");
 
+    private static final Pattern SEPARATOR = Pattern.compile("(?<!\\|)\\|(?!\\|)|[;\\n]");
+
     private ShellScript() {}
+
+    /** Whether the text has a pipe, a semicolon or a line break, after which a shell goes on despite a failure. */
+    public static boolean hasSeveralCommands(String text) {
+        return SEPARATOR.matcher(text.strip()).find();
+    }
 
     /**
      * Converts Windows line ends, which a shell does not understand, if all lines have them. Otherwise the script stays

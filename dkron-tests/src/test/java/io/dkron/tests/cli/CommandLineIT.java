@@ -139,8 +139,7 @@ class CommandLineIT {
         Path job = files.resolve("gated.yaml");
         Files.writeString(
                 job,
-                "name: gated\nschedule: '@manually'\nexecutor: shell\nexecutor_config:\n  shell: true\n"
-                        + "  command: echo one; " + gate.awaited() + "; echo two; exit 3\n");
+                "name: gated\nschedule: '@manually'\n" + "run: echo one; " + gate.awaited() + "; echo two; exit 3\n");
         String server = "--server=" + SharedServer.get().url();
         assertThat(dkron("apply", "-f", job.toString(), server).output).contains("gated created");
         assertThat(dkron(
