@@ -56,6 +56,13 @@ public record Secret(
                         .anyMatch(grant -> grant.unrestricted() || jobs.stream().anyMatch(grant::liesWithin));
     }
 
+    /** The same secret, without that caller. */
+    public Secret without(String caller) {
+        List<String> others =
+                callers.stream().filter(name -> !name.equals(caller)).toList();
+        return new Secret(name, sealed, key, jobs, others, changed, changedBy);
+    }
+
     /** The features that it uses. */
     public Set<Feature> features() {
         return callers.isEmpty() ? Set.of() : Set.of(Feature.SECRET_CALLERS);

@@ -2,6 +2,7 @@ package io.dkron.core.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.access.Account;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
 import io.dkron.core.job.Job;
@@ -11,6 +12,8 @@ import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.secret.Secret;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -204,6 +207,54 @@ class SecretsTest {
             assertThat(saveAs(caller("ci", "edit@dkron_server=any:team=billing"), false))
                     .isInstanceOf(Outcome.Invalid.class);
         }
+    }
+
+    private Account addToken(String name, Optional<Instant> expires, String grant) {
+        Account token = new Account(
+                Account.Kind.TOKEN,
+                name,
+                caller(name, grant).grants(),
+                "hash",
+                Bench.START,
+                "",
+                expires,
+                Optional.empty());
+        changeAccess(new AccountChange.Put(token, Optional.of(false)));
+        return token;
+    }
+
+    private void changeAccess(AccountChange change) {
+        Request request = bench.request();
+        bench.step(new Event.ChangeAccess(bench.now, request, List.of(change)));
+        assertThat(bench.answer(request)).isEqualTo(new Outcome.AccessChanged());
+    }
+
+    @Test
+    void aNewTokenDoesNotInheritTheSecretsOfARevokedOneOfItsName() {
+        String grant = "edit@dkron_server=any:team=billing";
+        addToken("admin", Optional.empty(), "admin");
+        Account token = addToken("ci", Optional.empty(), grant);
+        List<String> callers = List.of("token:ci", "ci");
+        change("db", Optional.of(new Secret("db", "c2VhbGVk", "k1", List.of(), callers, Bench.START, "")));
+
+        changeAccess(new AccountChange.Remove(token.id()));
+        addToken("ci", Optional.empty(), grant);
+        bench.restart(Reason.DOWN);
+
+        assertThat(saveAs(caller("token:ci", grant), false)).isInstanceOf(Outcome.Invalid.class);
+        assertThat(saveAs(caller("ci", grant), false)).isInstanceOf(Outcome.Saved.class);
+    }
+
+    @Test
+    void theCommandThatReplacesATokenKeepsItsLifetime() {
+        addToken("admin", Optional.empty(), "admin");
+        addToken("ci", Optional.of(Bench.START.plus(Duration.ofHours(720)).minusMillis(3)), "edit:team=billing");
+        set("db", "team=billing");
+
+        Outcome.Invalid refusal = (Outcome.Invalid) saveAs(caller("token:ci", "edit:team=billing"), false);
+
+        assertThat(refusal.problems().get(0).message())
+                .contains("dkron token add ci --role edit:team=billing --nodes dkron_server=any --expires-in 720h");
     }
 
     @Test

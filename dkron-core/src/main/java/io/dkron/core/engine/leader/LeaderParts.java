@@ -303,6 +303,7 @@ final class LeaderParts {
                 context.layout().keys(),
                 commits,
                 changes,
+                records,
                 takeover.records(StoredKinds.ACCOUNTS).values());
         senders = new SenderChecker(accounts, records);
         requests = requests(
@@ -310,7 +311,7 @@ final class LeaderParts {
                 sizes,
                 records,
                 recordRequests,
-                new ServerSaveRule(members),
+                new ServerSaveRule(members, accounts),
                 registry,
                 changes,
                 takeover,

@@ -9,10 +9,14 @@ import io.dkron.core.access.Role;
 import io.dkron.core.engine.AccountChange;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.job.ChangeLog;
+import io.dkron.core.engine.state.ManagedRecords;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.Change.Subject;
+import io.dkron.core.kind.RecordChange;
+import io.dkron.core.secret.Secret;
 import io.dkron.core.store.Keys;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,10 +36,13 @@ public final class AccessRequests {
     private final Keys keys;
     private final Writes writes;
     private final ChangeLog changes;
+    private final ManagedRecords records;
     private Map<Account.Owner, Account> accounts = new LinkedHashMap<>();
 
     /** @param stored all accounts */
-    public AccessRequests(Keys keys, Writes writes, ChangeLog changes, Collection<Account> stored) {
+    public AccessRequests(
+            Keys keys, Writes writes, ChangeLog changes, ManagedRecords records, Collection<Account> stored) {
+        this.records = records;
         this.keys = keys;
         this.writes = writes;
         this.changes = changes;
@@ -161,6 +168,7 @@ public final class AccessRequests {
                 .sorted(adminsLast(now))
                 .toList();
         for (Account account : gone) {
+            removeFromSecrets(account, event);
             writes.delete(key(account));
             note(event, account, Change.DELETED, "");
             writes.part(); // they may be too many for one batch
@@ -176,6 +184,20 @@ public final class AccessRequests {
             }
         }
         accounts = changed;
+    }
+
+    /** A later account of the same name must not inherit the right to use a secret. */
+    private void removeFromSecrets(Account account, Event.ChangeAccess event) {
+        String caller = account.id().callerName();
+        List<Secret> named = records.all(StoredKinds.SECRETS).values().stream()
+                .filter(secret -> secret.callers().contains(caller))
+                .toList();
+        for (Secret secret : named) {
+            records.apply(RecordChange.of(StoredKinds.SECRETS, secret.name(), Optional.of(secret.without(caller))));
+            Subject subject = new Subject(StoredKinds.SECRETS.name(), secret.name());
+            changes.note(event, subject, Change.CHANGED, "removed the caller " + caller);
+            writes.part();
+        }
     }
 
     /** Sessions first and admins last: if the removal of many is interrupted, somebody may still go on with it. */

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.request;
 
+import io.dkron.core.access.Account;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.NodeLimit;
@@ -11,6 +12,9 @@ import io.dkron.core.engine.state.Members;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.time.GoDuration;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +30,7 @@ import java.util.stream.Collectors;
  * other job is stored with the tag {@code dkron_server=false}. That changes nothing today, and keeps the job off a server
  * that joins or gets other tags later, under a leader of any version. Pure.
  */
-public record ServerSaveRule(Members members) {
+public record ServerSaveRule(Members members, AccessRequests accounts) {
     private static final NodeFilter ALL_REGIONS = new NodeFilter("", Map.of());
     private static final String AGENTS = "false";
 
@@ -75,7 +79,7 @@ public record ServerSaveRule(Members members) {
                 : "To run it only on agents, give it the tag " + Member.SERVER_TAG + "=" + AGENTS + ". ";
     }
 
-    private static String remedy(Caller caller, JobDefinition job) {
+    private String remedy(Caller caller, JobDefinition job) {
         Grant grant = caller.grantsToSave(job).get(0);
         NodeLimit wider = grant.nodes().withServers();
         String nodes = wider.tags().entrySet().stream()
@@ -89,8 +93,13 @@ public record ServerSaveRule(Members members) {
             String roles = caller.grants().stream()
                     .map(each -> " --role " + quoted(each.on(NodeLimit.NONE).toString()))
                     .collect(Collectors.joining());
-            return "with a new token, which also needs --expires-in if the old one had it: dkron token revoke " + name
-                    + " && dkron token add " + name + roles + nodes;
+            String lifetime = accounts.find(new Account.Owner(Account.Kind.TOKEN, kindAndName[1]))
+                    .flatMap(token -> token.expires().map(end -> Duration.between(token.created(), end)))
+                    .map(time -> " --expires-in "
+                            + GoDuration.format(time.plusMillis(500).truncatedTo(ChronoUnit.SECONDS)))
+                    .orElse("");
+            return "with a new token: dkron token revoke " + name + " && dkron token add " + name + roles + nodes
+                    + lifetime;
         }
         return "by changing " + grant + " to " + grant.on(wider) + " in the setting "
                 + (kindAndName[0].equals("cert") ? "http-client-grants" : "oidc-grants");
