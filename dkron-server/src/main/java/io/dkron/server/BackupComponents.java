@@ -12,7 +12,6 @@ import io.dkron.server.backup.RemoteRestoreTarget;
 import io.dkron.server.backup.RestoreRpcService;
 import io.dkron.server.backup.RestoreService;
 import io.dkron.server.backup.RestoreTarget;
-import io.dkron.server.rpc.PeerChannels;
 import io.dkron.server.service.job.HistoryService;
 import io.dkron.server.service.memory.Heap;
 import io.dkron.server.service.route.Consistency;
@@ -64,13 +63,8 @@ record BackupComponents(BackupService backups, RestoreService restores, RestoreR
     }
 
     private static List<RestoreTarget> otherServers(ServerParts parts) {
-        return parts.cluster().clients().stream()
-                .map(clients -> new PeerChannels(parts.cluster().peers(), clients))
-                .flatMap(channels -> parts.cluster().peers().all().stream()
-                        .filter(peer -> peer.member().server())
-                        .map(peer -> peer.member().name())
-                        .flatMap(name -> channels.node(name).stream()
-                                .<RestoreTarget>map(channel -> new RemoteRestoreTarget(name, channel))))
+        return parts.otherServers().entrySet().stream()
+                .<RestoreTarget>map(server -> new RemoteRestoreTarget(server.getKey(), server.getValue()))
                 .toList();
     }
 }

@@ -642,6 +642,7 @@ public final class Server {
         List<BindableService> services = new ArrayList<>(parts.cluster().services());
         services.add(forwarding());
         services.add(backups.rpc());
+        services.add(upkeep.secretKeys());
         services.add(new OperatorService(cluster, store));
         services.add(new ClockService(InstantSource.system(), clocks.engine()));
         return services;

@@ -12,7 +12,10 @@ import io.dkron.core.store.Layout;
 import io.dkron.server.cluster.ClusterPart;
 import io.dkron.server.leader.EngineLoop;
 import io.dkron.server.leader.OwnAgent;
+import io.dkron.server.rpc.PeerChannels;
 import io.dkron.server.service.memory.Heap;
+import io.grpc.Channel;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -75,6 +78,13 @@ public record ServerParts(
     @FunctionalInterface
     public interface EngineFactory {
         EngineLoop.Brain engine(Settings settings, String node, Layout layout);
+    }
+
+    /** The connections to the other servers that are alive, by name. */
+    Map<String, Channel> otherServers() {
+        return cluster.clients()
+                .map(clients -> new PeerChannels(cluster.peers(), clients).otherServers())
+                .orElse(Map.of());
     }
 
     /** This node as gossip shows it to the others; call it after the agent has started. */

@@ -18,7 +18,7 @@ import io.dkron.server.backup.BackupService;
 import io.dkron.server.backup.BackupStatus;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.notify.ServerAlerter;
-import io.dkron.server.secret.SecretDirectory;
+import io.dkron.server.secret.SecretKeyExchange;
 import io.dkron.server.service.model.CatalogJob;
 import io.dkron.server.warning.CalendarChecker;
 import io.dkron.server.warning.WarningService;
@@ -39,19 +39,19 @@ import java.util.function.BooleanSupplier;
  */
 final class UpkeepComponents {
     private static final Logger LOG = System.getLogger(UpkeepComponents.class.getName());
-    private static final Duration SECRETS_POLL = Duration.ofSeconds(5);
+    private static final Duration SECRETS_POLL = Duration.ofSeconds(1);
     private static final Duration BACKUP_POLL = Duration.ofSeconds(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final ServerParts parts;
     private final CalendarChecker calendars;
-    private final SecretDirectory secrets;
+    private final SecretKeyExchange secretKeys;
     private final WarningService warnings;
     private final Optional<BackupScheduler> backups;
 
     UpkeepComponents(ServerParts parts, Store store, ReadSide copy, AccessService access, BackupService backupService) {
         this.parts = parts;
-        secrets = copy.secrets();
+        secretKeys = new SecretKeyExchange(copy.secrets(), parts::otherServers);
         calendars = new CalendarChecker(
                 () -> copy.model().jobs().unordered().stream().map(CatalogJob::job),
                 () -> copy.records().all(StoredKinds.CALENDARS),
@@ -68,6 +68,10 @@ final class UpkeepComponents {
 
     WarningService warnings() {
         return warnings;
+    }
+
+    SecretKeyExchange secretKeys() {
+        return secretKeys;
     }
 
     BackupStatus.Source backupStatus() {
@@ -100,7 +104,7 @@ final class UpkeepComponents {
                 () -> NodeWarningChecker.announce(
                         peers,
                         ResourceWarning.Kind.SECRET,
-                        secrets.missingKeys().stream().toList()));
+                        secretKeys.fetchMissing().stream().toList()));
         backups.ifPresent(scheduler -> {
             repeat(threads, "backups", BACKUP_POLL, scheduler);
             repeat(

@@ -129,7 +129,8 @@ public record ParentEnd(
     public ParentEnd withoutResult() {
         return result.isEmpty() && params.isEmpty()
                 ? this
-                : new ParentEnd(state, exitCodes, new TreeMap<>(), Omitted.TOO_LARGE, at, new TreeMap<>(), group, excused);
+                : new ParentEnd(
+                        state, exitCodes, new TreeMap<>(), Omitted.TOO_LARGE, at, new TreeMap<>(), group, excused);
     }
 
     /** Whether it was computed for another value of an inherited parameter. */

@@ -129,7 +129,8 @@ public record StepReason(String code, List<JobName> parents, String note) {
             case INACTIVE -> "it was disabled, or outside starts_at and expires_at";
             case LOST -> "its node was out of reach";
             case DELETED -> "the job was deleted";
-            case RESULTS_DIFFER -> "the nodes of a parent wrote different results; let only one write it, or all the same";
+            case RESULTS_DIFFER ->
+                "the nodes of a parent wrote different results; let only one write it, or all the same";
             case RESULTS_TOO_LARGE -> "the results of its parents are too large together";
             case NOT_JUDGED -> "it or the chain run was quarantined";
             case "overlap" -> "an earlier run of it had not ended";

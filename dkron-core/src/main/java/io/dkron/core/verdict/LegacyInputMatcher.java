@@ -113,8 +113,8 @@ record LegacyInputMatcher(
     private Optional<Long> writerOfResult(Job parent, List<OutcomeRecord> runs) {
         return input.map(own -> own.upstream().get(parent.name().value())).flatMap(got -> {
             List<OutcomeRecord> writers = runs.stream()
-                    .filter(other ->
-                            other.end().isResultOmitted() || other.end().result().equals(got))
+                    .filter(other -> other.end().isResultOmitted()
+                            || other.end().result().equals(got))
                     .toList();
             if (writers.isEmpty() && runs.size() > 1) {
                 return Optional.of(0L);

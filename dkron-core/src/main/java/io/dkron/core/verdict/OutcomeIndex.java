@@ -185,7 +185,8 @@ final class OutcomeIndex {
         ParentEnd end = record.end();
         return record.with(
                 end.omitted() == ParentEnd.Omitted.TOO_LARGE
- && executed.filter(run -> !run.end().isResultOmitted()).isPresent()
+                                && executed.filter(run -> !run.end().isResultOmitted())
+                                        .isPresent()
                         ? end.withResult(executed.get().end().result())
                         : end,
                 record.run()

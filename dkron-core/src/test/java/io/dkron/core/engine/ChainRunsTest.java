@@ -1,10 +1,10 @@
 package io.dkron.core.engine;
 
-import io.dkron.core.chain.ParentEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.access.Role;
 import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.Execution;

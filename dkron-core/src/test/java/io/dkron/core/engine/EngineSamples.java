@@ -87,7 +87,8 @@ public final class EngineSamples {
                 Optional.of(WorkUnit.of(now, ZoneId.of("Asia/Tokyo"), true)),
                 Optional.of(now.minusSeconds(60)));
         Job job = new Job(Bench.manual("b").parent(new JobName("a")).build(), JobState.created("u2", now));
-        ParentEnd end = new ParentEnd(StepState.FAILED, List.of(3), new TreeMap<>(Map.of("ROWS", "\"7\"\n")), ParentEnd.Omitted.NO);
+        ParentEnd end = new ParentEnd(
+                StepState.FAILED, List.of(3), new TreeMap<>(Map.of("ROWS", "\"7\"\n")), ParentEnd.Omitted.NO);
         List<ChainStep> steps = List.of(ChainStep.of(job, StepState.QUEUED, StepReason.NONE)
                 .withJoined(Map.of(new JobName("c"), end.withoutResult()))
                 .running(7, now)

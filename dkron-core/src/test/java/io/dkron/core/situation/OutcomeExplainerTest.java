@@ -74,6 +74,7 @@ class OutcomeExplainerTest {
             case QUARANTINED -> missed + "the job was quarantined.";
             case NO_TARGET -> missed + "no node or worker could run it.";
             case RESULTS_TOO_LARGE -> missed + "the results of its parents were too large.";
+            case RESULTS_DIFFER -> missed + "the nodes of a parent wrote different results.";
             case MISSING_KEY -> missed + "a result lacks a key that its condition needs.";
             case CHAIN_TIMEOUT -> missed + "its chain_timeout had passed.";
             case INCOMPLETE_PERIOD -> missed + "its parents had not all succeeded for that period.";

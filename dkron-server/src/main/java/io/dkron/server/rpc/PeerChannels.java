@@ -6,8 +6,10 @@ import io.dkron.agent.rpc.RpcClients;
 import io.dkron.core.cluster.Member;
 import io.grpc.Channel;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Connections to the nodes that are alive according to gossip. Safe for many threads. */
 public final class PeerChannels {
@@ -30,6 +32,16 @@ public final class PeerChannels {
                 .map(Peer::member)
                 .filter(m -> m.alive() && isOther(m))
                 .flatMap(this::channel);
+    }
+
+    /** The connections to the other servers that are alive, by name. */
+    public Map<String, Channel> otherServers() {
+        Map<String, Channel> servers = new TreeMap<>();
+        peers.all().stream()
+                .map(Peer::member)
+                .filter(Member::server)
+                .forEach(server -> node(server.name()).ifPresent(channel -> servers.put(server.name(), channel)));
+        return servers;
     }
 
     private boolean isOther(Member member) {

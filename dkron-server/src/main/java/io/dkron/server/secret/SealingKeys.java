@@ -14,8 +14,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
@@ -55,11 +59,18 @@ final class SealingKeys {
         if (!clusterKey.isEmpty()) {
             keys.add(derived(clusterKey));
         }
+        fromFile().forEach((line, key) -> keys.add(key));
+        return keys;
+    }
+
+    /** The keys in the file, by their lines. */
+    private Map<String, Key> fromFile() throws CannotOpenException {
+        Map<String, Key> keys = new LinkedHashMap<>();
         if (file.filter(Files::exists).isPresent()) {
             try {
                 for (String line : Files.readAllLines(file.get())) {
                     if (!line.isBlank()) {
-                        keys.add(derived(line.strip()));
+                        keys.put(line.strip(), derived(line.strip()));
                     }
                 }
             } catch (IOException | IllegalArgumentException e) {
@@ -69,6 +80,25 @@ final class SealingKeys {
             }
         }
         return keys;
+    }
+
+    /** The lines of the file whose keys have these ids. */
+    List<String> lines(Set<String> ids) throws CannotOpenException {
+        Map<String, Key> keys = fromFile();
+        keys.values().removeIf(key -> !ids.contains(key.id()));
+        return List.copyOf(keys.keySet());
+    }
+
+    /** Appends keys to the file, so the one that seals stays the same. */
+    synchronized void add(List<String> lines) throws CannotOpenException {
+        Set<String> all = new LinkedHashSet<>(fromFile().keySet());
+        all.addAll(lines);
+        Path path = file.orElseThrow(); // the data directory has a default
+        try {
+            DurableText.replace(path, String.join("\n", all) + "\n");
+        } catch (IOException e) {
+            throw new CannotOpenException(path + " cannot be written: " + e);
+        }
     }
 
     /** The key that seals. A server on its own makes one, if it has none. */
@@ -86,11 +116,7 @@ final class SealingKeys {
         byte[] fresh = new byte[NEW_BYTES];
         new SecureRandom().nextBytes(fresh);
         String line = Base64.getEncoder().encodeToString(fresh);
-        try {
-            DurableText.replace(file.get(), line + "\n");
-        } catch (IOException e) {
-            throw new CannotOpenException(file.get() + " cannot be written: " + e);
-        }
+        add(List.of(line));
         return derived(line);
     }
 

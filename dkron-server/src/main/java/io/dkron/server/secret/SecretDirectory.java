@@ -11,22 +11,26 @@ import io.dkron.core.kind.RecordCache;
 import io.dkron.core.secret.Secret;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /** The secrets that this server has cached, with the keys that open them. Thread-safe. */
 public final class SecretDirectory {
     private final RecordCache records;
+    private final SealingKeys keys;
     private final SecretBox box;
 
     /** @param alone whether this is the only server */
     public SecretDirectory(RecordCache records, Settings settings, BooleanSupplier alone) {
         this.records = records;
-        this.box = new SecretBox(new SealingKeys(settings, alone));
+        this.keys = new SealingKeys(settings, alone);
+        this.box = new SecretBox(keys);
     }
 
     /** The ids of the keys with which this server opens secrets; none if its file of keys is invalid. */
@@ -40,20 +44,17 @@ public final class SecretDirectory {
         }
     }
 
-    /** Why jobs with secrets would fail while this server leads; empty if it has the keys of all secrets. */
-    public Optional<String> missingKeys() {
-        List<Secret> secrets = all();
-        try {
-            Set<String> keys = secrets.isEmpty() ? Set.of() : box.keyIds();
-            return secrets.stream().allMatch(secret -> keys.contains(secret.key()))
-                    ? Optional.empty()
-                    : Optional.of(
-                            "it lacks the key of a secret, so jobs that use it fail while this server leads; copy "
-                                    + SealingKeys.FILE
-                                    + " from another server's data directory, or set the secret again");
-        } catch (CannotOpenException e) {
-            return Optional.of(e.getMessage());
+    /** The ids of the keys that stored secrets need, and that this server lacks. */
+    Set<String> missingKeyIds() throws CannotOpenException {
+        Set<String> ids = all().stream().map(Secret::key).collect(Collectors.toCollection(HashSet::new));
+        if (!ids.isEmpty()) {
+            ids.removeAll(box.keyIds());
         }
+        return ids;
+    }
+
+    SealingKeys keys() {
+        return keys;
     }
 
     SecretBox box() {

@@ -13,6 +13,7 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.testing.Claims;
 import io.dkron.server.Server;
+import io.dkron.server.secret.SecretService;
 import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.Command;
 import io.dkron.tests.support.Distribution;
@@ -22,10 +23,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +71,38 @@ class ClosedPortsIT {
                             .contains("s1", "s3")
                             .doesNotContain("s2");
                 }
+            }
+        }
+    }
+
+    @Test
+    void aServerThatJoinsWithThePrintedKeyGetsTheKeyOfTheSecrets() throws Exception {
+        try (InProcessServer first = server(1, Map.of())) {
+            Server server = first.ready();
+            assertThat(createAdmin(server).done()).isTrue();
+            server.access()
+                    .jobSecrets()
+                    .set(
+                            Request.system("secret", false),
+                            "db",
+                            Optional.of("value"),
+                            Optional.empty(),
+                            Optional.empty())
+                    .toCompletableFuture()
+                    .get(LONG.toSeconds(), TimeUnit.SECONDS);
+            String key = OwnKey.read(base.resolve("s1")).orElseThrow();
+
+            try (InProcessServer second = server(
+                    2, Map.of(Setting.RETRY_JOIN, network + 1, Setting.RETRY_INTERVAL, "1s", Setting.ENCRYPT, key))) {
+                SecretService secrets = second.ready().access().jobSecrets();
+
+                await().atMost(LONG)
+                        .untilAsserted(() -> assertThat(secrets.all())
+                                .extracting(SecretService.Listed::trouble)
+                                .containsExactly(""));
+                Path copy = base.resolve("s2/secrets.key");
+                assertThat(copy).hasSameTextualContentAs(base.resolve("s1/secrets.key"));
+                assertThat(Files.getPosixFilePermissions(copy)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
             }
         }
     }

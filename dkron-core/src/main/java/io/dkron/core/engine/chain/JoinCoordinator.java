@@ -314,7 +314,8 @@ final class JoinCoordinator {
                 .map(ends -> JoinRule.elsewhere(job.definition().needs(), ends).judge(Join.ALL, Map.of()))
                 .filter(verdict -> verdict.state() == StepState.READY)
                 .map(JoinRule.Verdict::ends)
-                .filter(ends -> ends.values().stream().noneMatch(end -> end.isResultOmitted() || end.contradicts(values)))
+                .filter(ends ->
+                        ends.values().stream().noneMatch(end -> end.isResultOmitted() || end.contradicts(values)))
                 .filter(ends -> new BranchRule(job.definition(), ends)
                         .whyNot(input.params())
                         .isEmpty())

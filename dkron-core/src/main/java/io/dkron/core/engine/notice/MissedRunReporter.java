@@ -118,7 +118,8 @@ public final class MissedRunReporter {
                 .filter(at -> !at.isAfter(now))
                 .filter(at -> switch (reason) {
                     // These lose one run after the other until somebody acts.
-                    case QUEUE_FULL, QUEUE_TIMEOUT, RESULTS_TOO_LARGE, RESULTS_DIFFER -> now.isBefore(at.plus(BACKLOG_INTERVAL));
+                    case QUEUE_FULL, QUEUE_TIMEOUT, RESULTS_TOO_LARGE, RESULTS_DIFFER ->
+                        now.isBefore(at.plus(BACKLOG_INTERVAL));
                     // Its instant is two periods old. Rounds can be much shorter than any period.
                     case INCOMPLETE_PERIOD ->
                         entry.definition().isSet(JobFields.JOIN_PERIOD)
