@@ -25,7 +25,7 @@ export async function restoreRevision(name, earlier, button, isSecret) {
     if (!found) {
         return false;
     }
-    // Whoever disabled the job meant it to stop, whatever its definition is. So the API's restore, which resets that too, is not used.
+    // Whoever disabled the job meant it to stop, whatever its definition is.
     const wanted = { ...earlier, disabled: found.data.disabled };
     const differences = changes(found.data, wanted);
     if (differences.length === 0) {

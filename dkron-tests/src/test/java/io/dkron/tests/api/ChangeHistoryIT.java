@@ -80,6 +80,16 @@ class ChangeHistoryIT {
                 .isEqualTo("echo one");
         assertThat(as(deploy, "GET", path + "/revisions?_end=2", "").json().findValuesAsText("action"))
                 .containsExactly("created", "deleted");
+        assertThat(as(deploy, "POST", path + "/toggle", "")
+                        .json()
+                        .path("disabled")
+                        .asBoolean())
+                .isTrue();
+        String second = revisions.get(0).path("id").asText();
+        JsonNode restored = as(deploy, "POST", path + "/revisions/" + second + "/restore", "")
+                .json();
+        assertThat(restored.at("/executor_config/command").asText()).isEqualTo("echo two");
+        assertThat(restored.path("disabled").asBoolean()).isTrue();
         assertThat(as(deploy, "POST", path + "/revisions/17/restore", "").status())
                 .isEqualTo(404);
         assertThat(as(newToken("history-read", "run"), "POST", path + "/revisions/" + first + "/restore", "")

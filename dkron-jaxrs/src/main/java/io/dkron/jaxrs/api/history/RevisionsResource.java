@@ -12,6 +12,7 @@ import io.dkron.core.history.ChangeJson;
 import io.dkron.core.history.Difference;
 import io.dkron.core.history.Revision;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.VariableWarnings;
@@ -106,7 +107,7 @@ public class RevisionsResource {
         return Rendered.counted(answer, call, all.size(), rows).build();
     }
 
-    /** Saves the job as it was then, if it passes the checks of today. */
+    /** Saves the job as it was then, if it passes the checks of today. It stays enabled or disabled as it is now. */
     @POST
     @Path("{id}/restore")
     @Needs(Role.EDIT)
@@ -130,9 +131,19 @@ public class RevisionsResource {
                 () -> Offers.of(cluster, settings));
         JobService.SaveMode mode = new JobService.SaveMode(false, call.query().flag("dry_run"));
         Optional<Job> before = pipelines.beforeSave(call, then.name());
+        Optional<Job> current = jobs.find(then.name()).map(CatalogJob::job);
+        JobDefinition restored = then.definition()
+                .with()
+                .disabled(current.orElse(then).definition().disabled())
+                .build();
+        Condition asked = condition(call, then.name());
+        // This server's copy may lack a change of disabled, which the save must not undo.
+        Condition condition = asked.equals(Condition.NONE) && current.isPresent()
+                ? Condition.revision(current.get().state().revision())
+                : asked;
         return Failures.answered(
                 call,
-                jobs.save(request, then.definition(), List.of(), condition(call, then.name()), mode)
+                jobs.save(request, restored, List.of(), condition, mode)
                         .thenApply(outcome -> saved(call, parsed, before, outcome)));
     }
 
