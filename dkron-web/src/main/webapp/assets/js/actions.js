@@ -49,7 +49,12 @@ export async function runJob(job, button, initial) {
     const start = async (input) => {
         done = await request(jobApi(name, 'run') + query, { method: 'POST', headers, body: input && JSON.stringify(input) });
     };
-    const { confirmRun } = await import(`./run-confirmation.js`); // backticks: not preloaded
+    const [{ confirmRun }, found] = await Promise.all([import(`./run-confirmation.js`), // backticks: not preloaded
+        doing(button, 'run.failed', name, () => request(jobApi(name)))]);
+    if (!found) {
+        return null;
+    }
+    headers['Dkron-Job-Uid'] = versionOf(found.response).uid; // the job may be replaced while the dialog is open
     if (job.params || initial) {
         const [{ runForm }, { readZone }] = await Promise.all([import(`./run-form.js`), import(`./job-zones.js`)]);
         const { zone } = await readZone(name).catch(() => ({ zone: 'UTC' })); // the form names it
@@ -94,7 +99,7 @@ export async function deleteJob(name, button) {
         note('failed', about('delete.moreFollowers', name));
         return deleteJob(name, button);
     }
-    const url = followers.length > 0 ? `${jobApi(name)}?cascade=true` : jobApi(name);
+    const url = followers.length > 0 ? `${jobApi(name)}?cascade=true&followers=${followers.length}` : jobApi(name);
     const done = await doing(button, 'delete.failed', name, () => request(url, { method: 'DELETE', headers: onlyIf(versionOf(found.response)) }));
     return done !== null;
 }

@@ -103,17 +103,19 @@ export class Bulk {
         if (['enable', 'disable'].includes(action) && unseen.length > 0 && !(await confirmUnseen(action, names.length, unseen))) {
             return;
         }
-        if (names.some((name) => !this.jobs.has(name))) { // a new job may have its name by now
+        if (names.some((name) => !this.jobs.has(name))) {
             note('failed', say('bulk.deletedMeanwhile'));
             this.#changed();
             return;
         }
         const key = crypto.randomUUID?.() ?? String(performance.now() + Math.random());
+        const uids = new Map(jobs.map((job) => [job.name, job.uid])); // a new job may have its name by now
         let requests = 0;
         button.setAttribute('aria-busy', 'true');
         try {
             const { done, refused } = await performed(action, names, async (what, some) => (await request('/v1/jobs/bulk', {
-                method: 'POST', body: JSON.stringify({ action: what, names: some }), headers: { 'Content-Type': 'application/json', 'Dkron-Key-Retention': 'short', 'Idempotency-Key': `${key}-${requests++}` },
+                method: 'POST', body: JSON.stringify({ action: what, names: some, uids: Object.fromEntries(some.map((name) => [name, uids.get(name)])) }),
+                headers: { 'Content-Type': 'application/json', 'Dkron-Key-Retention': 'short', 'Idempotency-Key': `${key}-${requests++}` },
             })).data);
             if (done.length > 0) {
                 note('done', sayCount(`bulk.${action}.done`, done.length));

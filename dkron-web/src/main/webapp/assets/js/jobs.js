@@ -118,6 +118,7 @@ class Jobs extends Page {
 
     #drawChosen() {
         const rows = this.#jobRows();
+        this.bulk.choose(rows.map((row) => row.job).filter((job) => this.bulk.jobs.get(job.name)?.uid !== job.uid), false); // another job has its name
         rows.forEach((row) => { row.chosen.checked = this.bulk.jobs.has(row.name); });
         const chosen = rows.filter((row) => row.chosen.checked).map((row) => row.job);
         this.bulk.choose(chosen, true); // as they are now

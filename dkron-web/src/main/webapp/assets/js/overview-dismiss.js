@@ -12,10 +12,10 @@ import { say } from './words.js';
  * @param {'days'|'tasks'} kind
  * @param {() => void} dismissed
  */
-export function confirmDismissal({ name, runnable_job: job = name, failures }, kind, dismissed) {
+export function confirmDismissal({ name, runnable_job: job = name, failures, days }, kind, dismissed) {
     formDialog(say(`dismiss.title.${kind}`), [el('p', {}, bdi(name, { class: 'strong' })), el('p', {}, say(`dismiss.what.${kind}`))], say('overview.dismiss'), async () => {
-        const shown = failures ? `?failures=${encodeURIComponent(failures)}` : '';
-        const { data: { left } } = await request(jobApi(job, 'dismissals', kind) + shown, { method: 'POST' });
+        const shown = new URLSearchParams(kind === 'days' ? { days: days.join(',') } : { failures: failures ?? '' });
+        const { data: { left } } = await request(`${jobApi(job, 'dismissals', kind)}?${shown}`, { method: 'POST' });
         note('done', left.length > 0 ? [say('dismiss.left'), ' ', bdi(left.join(', '))] : say('dismiss.done'));
         dismissed();
     });

@@ -65,20 +65,21 @@ export class TaskActions {
         this.#changed();
     }
 
-    /** @param {string} key @param {string} verb run, retry or cancel */
-    #send(key, verb) {
-        return verb === 'cancel' ? request(jobApi(this.#job.name, 'tasks', key), { method: 'DELETE' }) : request(jobApi(this.#job.name, 'tasks', key, verb), { method: 'POST' });
+    /** @param {string} key @param {string} verb run, retry or cancel @param {string} state in which the task was shown */
+    #send(key, verb, state) {
+        return verb === 'cancel' ? request(`${jobApi(this.#job.name, 'tasks', key)}?state=${state}`, { method: 'DELETE' })
+            : request(jobApi(this.#job.name, 'tasks', key, verb), { method: 'POST' });
     }
 
     /**
-     * One request discards a failed task, cancels a scheduled one and kills a running one, so the task must still be the one shown.
+     * The leader checks only the state. A task that has failed again, or was replaced, is not the one shown either.
      * @param {Task} shown
      * @param {string} verb
      */
     async #changeShown(shown, verb) {
         const facts = (/** @type {Task} */ task) => JSON.stringify([task.state, task.held, task.due_at, task.finished_at]);
         if (facts(await get(`${jobApi(this.#job.name, 'tasks', shown.key)}?consistent`)) === facts(shown)) {
-            await this.#send(shown.key, verb);
+            await this.#send(shown.key, verb, shown.state);
         } else {
             note('failed', about('tasks.changedMeanwhile', shown.key));
         }
@@ -109,11 +110,13 @@ export class TaskActions {
      * @param {string} [failures] names the failed tasks that were counted, so that later ones are left alone
      */
     forAll(change, count, busy, failures) {
+        const uncounted = change.endsWith('-failed') && !failures ? say('tasks.needsUpgrade') : '';
+        const refusal = busy ? say('tasks.busy') : uncounted;
         return this.#button(change, say(`tasks.${change}.all`), async (button) => {
             if (await confirmChange(change, count)) {
                 await this.#change(button, () => request(jobApi(this.#job.name, 'task-changes'), { method: 'POST', body: JSON.stringify({ change, failures }) }));
             }
-        }, busy ? say('tasks.busy') : '', change === 'delete-ended' ? 'admin' : 'run');
+        }, refusal, change === 'delete-ended' ? 'admin' : 'run');
     }
 
     /** @param {FailureGroup} group */
@@ -132,7 +135,7 @@ export class TaskActions {
      * @param {string} verb retry or cancel
      */
     async #changeGroup(group, verb) {
-        // Discarding a task that somebody has retried since the page was drawn would cancel it.
+        // A task may have been retried since the page was drawn, and have failed with another error.
         const { groups } = await readFailures(this.#job.name);
         const current = groups.find(({ ending, line }) => ending === group.ending && line === group.line)?.keys ?? [];
         const keys = group.keys.filter((key) => current.includes(key));
@@ -143,7 +146,7 @@ export class TaskActions {
             for (let done = 0; done < keys.length; done += AT_ONCE) {
                 bar.value = done;
                 setText(words, say('tasks.group.progress', number(done), number(keys.length)));
-                await Promise.all(keys.slice(done, done + AT_ONCE).map((key) => this.#send(key, verb)));
+                await Promise.all(keys.slice(done, done + AT_ONCE).map((key) => this.#send(key, verb, 'failed')));
             }
         } finally {
             progress.remove();

@@ -214,13 +214,15 @@ class FollowerTest {
         service.losing = true;
         service.always = true;
         Request asked = request();
-        RunAnswer answer = join(follower.executions.run(asked, new JobName("a"), false, RunInput.NONE, Duration.ZERO));
+        RunAnswer answer = join(
+                follower.executions.run(asked, new JobName("a"), false, RunInput.NONE, Condition.NONE, Duration.ZERO));
         assertThat(answer.outcome())
                 .isInstanceOfSatisfying(
                         Outcome.Unavailable.class,
                         unavailable -> assertThat(unavailable.requestId()).isEqualTo(asked.id()));
         service.losing = false;
-        assertThat(join(follower.executions.run(asked, new JobName("a"), false, RunInput.NONE, Duration.ZERO))
+        assertThat(join(follower.executions.run(
+                                asked, new JobName("a"), false, RunInput.NONE, Condition.NONE, Duration.ZERO))
                         .outcome())
                 .isInstanceOf(Outcome.Repeated.class);
         assertThat(agent.accepted).hasSize(1);
@@ -374,11 +376,12 @@ class FollowerTest {
         save(job("a").build());
         Request asked = Request.system("key", true);
         agent.hold();
-        assertThat(join(follower.executions.run(asked, new JobName("a"), false, RunInput.NONE, Duration.ZERO))
+        assertThat(join(follower.executions.run(
+                                asked, new JobName("a"), false, RunInput.NONE, Condition.NONE, Duration.ZERO))
                         .ended())
                 .isFalse();
         CompletableFuture<RunAnswer> again = follower.executions
-                .run(asked, new JobName("a"), false, RunInput.NONE, Duration.ofSeconds(20))
+                .run(asked, new JobName("a"), false, RunInput.NONE, Condition.NONE, Duration.ofSeconds(20))
                 .toCompletableFuture();
         agent.release();
         assertThat(join(again).ended()).isTrue();
@@ -449,7 +452,7 @@ class FollowerTest {
     }
 
     private RunAnswer run(String job, Duration wait) {
-        return join(follower.executions.run(request(), new JobName(job), false, RunInput.NONE, wait));
+        return join(follower.executions.run(request(), new JobName(job), false, RunInput.NONE, Condition.NONE, wait));
     }
 
     private Request request() {

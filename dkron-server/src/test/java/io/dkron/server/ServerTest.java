@@ -437,7 +437,7 @@ class ServerTest {
     }
 
     private RunAnswer run(String job, Duration wait) {
-        return join(server.executions().run(request(), new JobName(job), false, RunInput.NONE, wait));
+        return join(server.executions().run(request(), new JobName(job), false, RunInput.NONE, Condition.NONE, wait));
     }
 
     private List<Execution> executions(String job) {

@@ -3,6 +3,7 @@ package io.dkron.core.engine;
 import io.dkron.core.job.JobState;
 import io.dkron.core.kind.RecordChange;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
@@ -11,21 +12,28 @@ import java.util.OptionalLong;
  * @param revision the job must exist with this revision ({@code If-Match}); empty for any
  * @param absent the job must not exist ({@code If-None-Match: *})
  * @param uid the job must exist with this uid, since one that is deleted and created again counts its revisions anew
+ * @param followers how many jobs a cascading deletion must take along
  */
-public record Condition(OptionalLong revision, boolean absent, Optional<String> uid) {
+public record Condition(OptionalLong revision, boolean absent, Optional<String> uid, OptionalInt followers) {
     /** No condition. */
-    public static final Condition NONE = new Condition(OptionalLong.empty(), false, Optional.empty());
+    public static final Condition NONE =
+            new Condition(OptionalLong.empty(), false, Optional.empty(), OptionalInt.empty());
 
     /** {@code If-None-Match: *}. */
-    public static final Condition ABSENT = new Condition(OptionalLong.empty(), true, Optional.empty());
+    public static final Condition ABSENT =
+            new Condition(OptionalLong.empty(), true, Optional.empty(), OptionalInt.empty());
 
     /** {@code If-Match}. */
     public static Condition revision(long revision) {
-        return new Condition(OptionalLong.of(revision), false, Optional.empty());
+        return new Condition(OptionalLong.of(revision), false, Optional.empty(), OptionalInt.empty());
     }
 
     public Condition withUid(Optional<String> value) {
-        return new Condition(revision, absent, value);
+        return new Condition(revision, absent, value, followers);
+    }
+
+    public Condition withFollowers(OptionalInt value) {
+        return new Condition(revision, absent, uid, value);
     }
 
     /** @param stored empty if there is no such job */

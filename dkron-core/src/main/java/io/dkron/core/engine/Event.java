@@ -432,10 +432,11 @@ public sealed interface Event {
             boolean evenDisabled,
             RunInput input,
             boolean inTurn,
-            boolean force)
+            boolean force,
+            Condition condition)
             implements Command {
         public Run(Instant now, Request request, JobName job, boolean evenDisabled, RunInput input, boolean inTurn) {
-            this(now, request, job, evenDisabled, input, inTurn, false);
+            this(now, request, job, evenDisabled, input, inTurn, false, Condition.NONE);
         }
 
         public Run(Instant now, Request request, JobName job, boolean evenDisabled, RunInput input) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The undone work of one job that a person has taken off the overview. It describes the days instead of naming a time, since
@@ -44,6 +45,13 @@ public record UndoneWorkDismissal(JobName job, SortedMap<LocalDate, DaySummary> 
 
     public UndoneWorkDismissal withDays(SortedMap<LocalDate, DaySummary> undone) {
         return new UndoneWorkDismissal(job, undone, tasksUntil);
+    }
+
+    /** Of the undone days, only those that a person has seen or has dismissed before. */
+    public UndoneWorkDismissal withDays(SortedMap<LocalDate, DaySummary> undone, Predicate<LocalDate> seen) {
+        SortedMap<LocalDate, DaySummary> dismissed = new TreeMap<>(undone);
+        dismissed.entrySet().removeIf(day -> !seen.test(day.getKey()) && !covers(Map.ofEntries(day)));
+        return withDays(dismissed);
     }
 
     public UndoneWorkDismissal withTasksUntil(Instant time) {

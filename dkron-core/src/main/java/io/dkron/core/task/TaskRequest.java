@@ -3,6 +3,7 @@ package io.dkron.core.task;
 import io.dkron.core.json.Json;
 import io.dkron.core.text.Digests;
 import java.util.List;
+import java.util.Optional;
 
 /** What a client wants done with the tasks of a job. */
 public sealed interface TaskRequest {
@@ -47,7 +48,12 @@ public sealed interface TaskRequest {
         }
     }
 
-    record Cancel(String key) implements TaskRequest {
+    /** @param ifState the state that the task must have, so that discarding a failed task cannot stop its retry */
+    record Cancel(String key, Optional<TaskState> ifState) implements TaskRequest {
+        public Cancel(String key) {
+            this(key, Optional.empty());
+        }
+
         @Override
         public String signature() {
             return "c";

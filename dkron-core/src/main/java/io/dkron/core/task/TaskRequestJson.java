@@ -14,7 +14,11 @@ public final class TaskRequestJson {
         if (request instanceof TaskRequest.Add add) {
             return Map.of("add", add.tasks().stream().map(TaskRequestJson::json).toList(), "replace", add.replace());
         } else if (request instanceof TaskRequest.Cancel cancel) {
-            return Map.of("cancel", cancel.key());
+            return Map.of(
+                    "cancel",
+                    cancel.key(),
+                    "state",
+                    cancel.ifState().map(TaskState::text).orElse(""));
         } else if (request instanceof TaskRequest.Retry retry) {
             return Map.of("retry", retry.key());
         } else if (request instanceof TaskRequest.RunNow run) {
@@ -32,7 +36,7 @@ public final class TaskRequestJson {
                             .toList(),
                     in.flag("replace"));
         } else if (fields.containsKey("cancel")) {
-            return new TaskRequest.Cancel(in.text("cancel"));
+            return new TaskRequest.Cancel(in.text("cancel"), TaskState.named(in.text("state")));
         } else if (fields.containsKey("retry")) {
             return new TaskRequest.Retry(in.text("retry"));
         } else if (fields.containsKey("run")) {

@@ -46,6 +46,7 @@ import io.dkron.core.task.ShownFailures;
 import io.dkron.core.task.TaskPayload;
 import io.dkron.core.task.TaskRequest;
 import io.dkron.core.task.TaskSpec;
+import io.dkron.core.task.TaskState;
 import io.dkron.core.worker.WorkerRequest;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,6 +54,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -114,7 +116,7 @@ public final class EngineSamples {
                         Condition.revision(7).withUid(Optional.of("uid")),
                         false,
                         true),
-                new Event.Delete(NOW, REQUEST, JOB, Condition.ABSENT, true),
+                new Event.Delete(NOW, REQUEST, JOB, Condition.ABSENT.withFollowers(OptionalInt.of(2)), true),
                 new Event.CheckDeletion(NOW, REQUEST, JOB),
                 new Event.CheckRecord(
                         NOW,
@@ -123,7 +125,15 @@ public final class EngineSamples {
                 new Event.Toggle(NOW, REQUEST, JOB, Condition.NONE, Optional.empty()),
                 new Event.Toggle(NOW, REQUEST, JOB, Condition.NONE, Optional.of(false)),
                 new Event.Run(NOW, REQUEST, JOB, true),
-                new Event.Run(NOW, REQUEST, JOB, false, RunInput.NONE, false, true),
+                new Event.Run(
+                        NOW,
+                        REQUEST,
+                        JOB,
+                        false,
+                        RunInput.NONE,
+                        false,
+                        true,
+                        Condition.NONE.withUid(Optional.of("uid"))),
                 new Event.Run(NOW, REQUEST, JOB, false, RunInput.NONE, true),
                 new Event.CancelQueued(NOW, REQUEST, JOB, "0123456789abcdef"),
                 new Event.StartQueued(NOW, REQUEST, JOB, "0123456789abcdef"),
@@ -155,6 +165,8 @@ public final class EngineSamples {
                 new Event.StopBackfill(NOW, REQUEST, JOB, "0123456789abcdef"),
                 new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Add(tasks(), true)),
                 new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Cancel("order-17")),
+                new Event.ChangeTasks(
+                        NOW, REQUEST, JOB, new TaskRequest.Cancel("order-17", Optional.of(TaskState.FAILED))),
                 new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Retry("order-17")),
                 new Event.ChangeFailedTasks(NOW, REQUEST, JOB, true, new ShownFailures("0123456789abcdef", NOW, 2)),
                 new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.RunNow("order-17")),

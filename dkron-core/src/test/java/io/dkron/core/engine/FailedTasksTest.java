@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,6 +72,20 @@ class FailedTasksTest extends TaskFixture {
         change(false, shown);
 
         assertThat(state("a")).isEqualTo(TaskState.FAILED);
+    }
+
+    @Test
+    void discardingAFailedTaskDoesNotStopItsRetry() {
+        TaskRequest discard = new TaskRequest.Cancel("a", Optional.of(TaskState.FAILED));
+        run("a", ExecutionState.FAILED);
+        ask(new TaskRequest.Retry("a"));
+
+        assertThat(ask(discard)).isInstanceOf(Outcome.TasksRefused.class);
+        finish("a", ExecutionState.FAILED);
+        assertThat(state("a")).isEqualTo(TaskState.FAILED);
+
+        ask(discard);
+        assertThat(state("a")).isEqualTo(TaskState.CANCELLED);
     }
 
     @Test

@@ -59,7 +59,8 @@ final class JobWorkload implements Workload {
         Request request = Request.system(cluster.uid(), simulation.oneIn(2));
         boolean inTurn = cluster.scenario.has(Scenario.Option.OVERLAP) && simulation.oneIn(2);
         boolean force = !inTurn && request.id().hashCode() % 2 == 0;
-        cluster.sendRepeatedly(now -> new Event.Run(now, request, job, false, RunInput.NONE, inTurn, force));
+        cluster.sendRepeatedly(
+                now -> new Event.Run(now, request, job, false, RunInput.NONE, inTurn, force, Condition.NONE));
     }
 
     private void cancel(Job job) {

@@ -46,7 +46,8 @@ record QueueBench(Bench bench) {
     }
 
     Outcome force(String job) {
-        return ask(request -> new Event.Run(bench.now, request, new JobName(job), false, RunInput.NONE, false, true));
+        return ask(request ->
+                new Event.Run(bench.now, request, new JobName(job), false, RunInput.NONE, false, true, Condition.NONE));
     }
 
     /** Asks for a run that has to wait, and returns its id. */

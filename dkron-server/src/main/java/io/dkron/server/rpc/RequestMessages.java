@@ -51,6 +51,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
@@ -105,6 +106,9 @@ final class RequestMessages {
                     .setEvenDisabled(e.evenDisabled())
                     .setInTurn(e.inTurn())
                     .setForce(e.force());
+            if (!e.condition().equals(Condition.NONE)) {
+                run.setCondition(condition(e.condition()));
+            }
             if (!e.input().isNone()) {
                 run.setInput(ByteString.copyFrom(RunInputJson.write(e.input())));
             }
@@ -216,7 +220,8 @@ final class RequestMessages {
                         run.getEvenDisabled(),
                         input,
                         run.getInTurn(),
-                        run.getForce());
+                        run.getForce(),
+                        condition(run.getCondition()));
             case DELETE_EXECUTIONS:
                 JobName job = new JobName(message.getDeleteExecutions().getJob());
                 return now -> new Event.DeleteExecutions(now, request, job);
@@ -381,6 +386,7 @@ final class RequestMessages {
         ForwardCondition.Builder message = ForwardCondition.newBuilder().setAbsent(condition.absent());
         condition.revision().ifPresent(message::setRevision);
         condition.uid().ifPresent(message::setUid);
+        condition.followers().ifPresent(message::setFollowers);
         return message.build();
     }
 
@@ -388,6 +394,7 @@ final class RequestMessages {
         return new Condition(
                 message.hasRevision() ? OptionalLong.of(message.getRevision()) : OptionalLong.empty(),
                 message.getAbsent(),
-                message.hasUid() ? Optional.of(message.getUid()) : Optional.empty());
+                message.hasUid() ? Optional.of(message.getUid()) : Optional.empty(),
+                message.hasFollowers() ? OptionalInt.of(message.getFollowers()) : OptionalInt.empty());
     }
 }

@@ -138,6 +138,38 @@ class RepeatedChangesIT {
     }
 
     @Test
+    void aCascadeTakesOnlyAsManyFollowersAsWereCounted() {
+        api.save(Api.base("again-child").put("schedule", "").put("parent_job", "again"));
+        api.save(Api.base("again-grandchild").put("schedule", "").put("parent_job", "again-child"));
+
+        assertThat(api.delete("/v1/jobs/again?cascade=true&followers=1").status())
+                .isEqualTo(412);
+        assertThat(api.get("/v1/jobs/again-grandchild").status()).isEqualTo(200);
+        assertThat(api.delete("/v1/jobs/again?cascade=true&followers=2").status())
+                .isEqualTo(200);
+        assertThat(api.get("/v1/jobs/again-grandchild").status()).isEqualTo(404);
+    }
+
+    @Test
+    void aRunAndABulkActionLeaveAJobThatWasCreatedAgain() {
+        String uid = api.get("/v1/jobs/again?explain").json().path("uid").asText();
+        assertThat(api.get("/v1/jobs/again").header("Dkron-Job-Uid")).contains(uid);
+        api.delete("/v1/jobs/again");
+        api.save(Api.base("again"));
+
+        assertThat(api.post("/v1/jobs/again/run", "", "Dkron-Job-Uid", uid).status())
+                .isEqualTo(412);
+        for (String action : List.of("run", "disable", "delete")) {
+            String body =
+                    "{\"action\":\"%s\",\"names\":[\"again\"],\"uids\":{\"again\":\"%s\"}}".formatted(action, uid);
+            assertThat(api.post("/v1/jobs/bulk", body).json().at("/0/status").asInt())
+                    .isEqualTo(412);
+        }
+        assertThat(api.job("again").path("disabled").asBoolean()).isFalse();
+        assertThat(api.executions("again")).isEmpty();
+    }
+
+    @Test
     void aBulkAndARestore() {
         twice("POST", "/v1/jobs/bulk", "{\"action\":\"disable\",\"names\":[\"again\"]}");
         Answer first = api.post("/v1/restore", "[" + Api.base("again") + "]", "Idempotency-Key", "r" + key);

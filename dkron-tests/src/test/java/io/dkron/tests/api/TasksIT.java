@@ -113,6 +113,8 @@ class TasksIT {
         status("PUT", TASKS + "/b", "{}");
         awaitState("b", "failed");
 
+        assertThat(status("DELETE", TASKS + "/b?state=scheduled", "")).isEqualTo(409);
+        assertThat(status("DELETE", TASKS + "/b?state=broken", "")).isEqualTo(400);
         assertThat(status("POST", "jobs/task-remind/dismissals/tasks?failures=" + shown, ""))
                 .isEqualTo(409);
         assertThat(status("POST", changes, "{'change':'cancel-failed','failures':'all'}"))

@@ -404,6 +404,9 @@ class TeamIsolationIT {
         assertThat(undone(token)).doesNotContain(HIDDEN);
 
         expect(403, as(token, "POST", "/v1/jobs/iso-publish/dismissals/days", ""));
+        expect(400, as(token, "POST", "/v1/jobs/iso-load/dismissals/days?days=today", ""));
+        expect(200, as(token, "POST", "/v1/jobs/iso-load/dismissals/days?days=2020-01-01", ""));
+        assertThat(undone(token)).as("a day that was not listed").contains("[\"iso-load\",\"iso-publish\"]");
         Api.Answer dismissed = expect(200, as(token, "POST", "/v1/jobs/iso-load/dismissals/days", ""));
 
         assertThat(dismissed.json().path("left")).hasToString("[\"iso-publish\"]");

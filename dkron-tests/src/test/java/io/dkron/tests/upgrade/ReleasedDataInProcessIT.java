@@ -306,7 +306,7 @@ class ReleasedDataInProcessIT {
 
     private static void assertPrints(Server server, String job, String output) {
         int before = executions(server, job).size();
-        assertThat(server.executions().run(request(), new JobName(job), false, RunInput.NONE, TIMEOUT))
+        assertThat(server.executions().run(request(), new JobName(job), false, RunInput.NONE, Condition.NONE, TIMEOUT))
                 .succeedsWithin(TIMEOUT.multipliedBy(2));
         await(job + " to print " + output)
                 .atMost(TIMEOUT)

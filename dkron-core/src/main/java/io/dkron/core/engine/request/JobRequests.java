@@ -186,6 +186,10 @@ public final class JobRequests {
         List<JobEntry> deleted = event.cascade() ? removal.family(entry.get()) : List.of(entry.get());
         List<JobName> children = List.copyOf(jobs.childrenOf(event.job()));
         return saving.refuse(event.job(), event.condition())
+                .or(() -> event.condition().followers().orElse(deleted.size() - 1) == deleted.size() - 1
+                        ? Optional.empty()
+                        : Optional.of(new Outcome.RecordChanged(
+                                "list of followers of", event.job().value())))
                 .or(() -> new SuspensionGuard(jobs).refuseDeletion(deleted, caller))
                 .or(() -> tasks.refuseDeletion(deleted))
                 .or(() -> children.isEmpty() || event.cascade()

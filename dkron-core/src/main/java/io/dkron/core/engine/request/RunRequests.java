@@ -72,6 +72,9 @@ public final class RunRequests {
         if (entry.isEmpty()) {
             return new Outcome.JobNotFound(event.job());
         }
+        if (!event.condition().holdsFor(entry.map(JobEntry::state))) {
+            return new Outcome.RevisionMismatch(entry.map(JobEntry::job));
+        }
         if (entry.get().definition().disabled() && !event.evenDisabled()) {
             return new Outcome.JobDisabled(event.job());
         }

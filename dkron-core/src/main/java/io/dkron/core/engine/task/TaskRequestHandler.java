@@ -127,7 +127,7 @@ final class TaskRequestHandler {
                 answer.accept(new Outcome.Invalid(problems.list()));
             }
         } else if (wanted instanceof TaskRequest.Cancel cancel) {
-            change(call, cancel.key(), now, (entry, later) -> cancel(call, entry, cancel.key(), later));
+            change(call, cancel.key(), now, (entry, later) -> cancel(call, entry, cancel, later));
         } else if (wanted instanceof TaskRequest.Retry retry) {
             change(call, retry.key(), now, (entry, later) -> retry(call, entry, retry.key(), later));
         } else if (wanted instanceof TaskRequest.RunNow run) {
@@ -258,9 +258,13 @@ final class TaskRequestHandler {
         return limits.refusal(call.event().request().caller(), call.tasks(), entry, opened, more);
     }
 
-    private Outcome cancel(Call call, JobEntry entry, String key, Instant now) {
+    private Outcome cancel(Call call, JobEntry entry, TaskRequest.Cancel wanted, Instant now) {
         JobTasks tasks = call.tasks();
+        String key = wanted.key();
         Optional<Task> known = task(tasks, key);
+        if (wanted.ifState().isPresent() && !wanted.ifState().equals(known.map(Task::state))) {
+            return conflict("The task's state is not " + wanted.ifState().get().text() + ", so nothing was done.");
+        }
         if (known.isEmpty()) { // the task may still be on its way
             return refuseMore(call, entry, 0, new TaskVolume(1, 0)).orElseGet(() -> {
                 TaskSpec none = new TaskSpec(key, Optional.empty(), Duration.ZERO, "", TaskPayload.NONE);

@@ -43,7 +43,6 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -89,8 +88,8 @@ public class AlertsResource {
                 visibility.alertedAmong(records.all(StoredKinds.ORPHANED_RUNS).values()).stream()
                         .filter(wanted::matches),
                 Instant.now());
-        Set<JobName> lost =
-                rows.of(all).stream().anyMatch(AlertQuery.Row::isOpenRunLost) ? withLostRuns(call.caller()) : Set.of();
+        Map<JobName, List<String>> lost =
+                rows.of(all).stream().anyMatch(AlertQuery.Row::isOpenRunLost) ? lostRuns(call.caller()) : Map.of();
         Response.ResponseBuilder response = Rendered.sent(call, json -> {
             json.startArray();
             rows.of(all).forEach(row -> write(json, row, call.caller(), lost));
@@ -100,28 +99,30 @@ public class AlertsResource {
     }
 
     /** The alert also opens for a run that has not started, which cannot be settled. */
-    private Set<JobName> withLostRuns(Caller caller) {
+    private Map<JobName, List<String>> lostRuns(Caller caller) {
         Stream<Execution> orphans = records.all(StoredKinds.ORPHANED_RUNS).values().stream()
                 .filter(run -> caller.may(Role.RUN, run.job()))
                 .map(OrphanedRun::execution);
         return Stream.concat(executions.unsettled().stream(), orphans)
                 .filter(run -> run.state() == ExecutionState.LOST)
-                .map(Execution::job)
-                .collect(Collectors.toSet());
+                .collect(Collectors.groupingBy(
+                        Execution::job, Collectors.mapping(run -> run.id().toString(), Collectors.toList())));
     }
 
-    private static void write(JsonOut json, AlertQuery.Row row, Caller caller, Set<JobName> lost) {
+    private static void write(JsonOut json, AlertQuery.Row row, Caller caller, Map<JobName, List<String>> lost) {
         boolean mayRun = caller.may(Role.RUN, row.job());
+        List<String> toSettle =
+                mayRun && row.isOpenRunLost() ? lost.getOrDefault(row.job().name(), List.of()) : List.of();
         json.startObject()
                 .text("job", row.job().name().value())
                 .text("owner", row.job().owner());
         row.alert()
                 .write(json)
                 .bool("may_acknowledge", mayRun && row.alert().isOpen() && !row.jobDeleted())
-                .bool(
-                        "may_settle",
-                        mayRun && row.isOpenRunLost() && lost.contains(row.job().name()))
+                .bool("may_settle", !toSettle.isEmpty())
                 .bool("job_deleted", row.jobDeleted())
+                .name("lost_executions")
+                .value(toSettle)
                 .endObject();
     }
 

@@ -39,7 +39,7 @@ import java.util.concurrent.CompletionStage;
 @ApplicationScoped
 public class BulkActions {
     private static final int MOST = 1000;
-    private static final List<String> FIELDS = List.of("action", "names");
+    private static final List<String> FIELDS = List.of("action", "names", "uids");
 
     /** Additional time for each job, beyond the usual deadline of a change. */
     private static final Duration EACH = Duration.ofMillis(5);
@@ -58,7 +58,7 @@ public class BulkActions {
 
     /** An action on a job. */
     private interface Action {
-        CompletionStage<Outcome> on(JobName job, Request request);
+        CompletionStage<Outcome> on(JobName job, Request request, Condition condition);
     }
 
     private record Result(JobName job, Outcome outcome) {}
@@ -71,6 +71,7 @@ public class BulkActions {
         problems.addAll(UnknownNames.problems(in.unknown(), FIELDS, "a bulk action"));
         String word = in.text("action", "");
         List<JobName> names = names(in);
+        Map<String, String> uids = in.texts("uids");
         if (!problems.isEmpty()) {
             throw new MalformedInputException(problems.list());
         }
@@ -80,18 +81,24 @@ public class BulkActions {
         if (!problems.isEmpty()) {
             throw new InvalidInputException(problems.list());
         }
-        return all(names, actions.get(word), request).thenApply(results -> answer(call, results));
+        return all(names, uids, actions.get(word), request).thenApply(results -> answer(call, results));
     }
 
     private Map<String, Action> actions(Call call) {
         return Map.of(
                 "run",
-                        (job, request) -> executions
-                                .run(request, job, call.v1(), runs.withRecordedUnit(job, RunInput.NONE), Duration.ZERO)
+                        (job, request, condition) -> executions
+                                .run(
+                                        request,
+                                        job,
+                                        call.v1(),
+                                        runs.withRecordedUnit(job, RunInput.NONE),
+                                        condition,
+                                        Duration.ZERO)
                                 .thenApply(RunAnswer::outcome),
-                "enable", (job, request) -> jobs.toggle(request, job, Condition.NONE, Optional.of(false)),
-                "disable", (job, request) -> jobs.toggle(request, job, Condition.NONE, Optional.of(true)),
-                "delete", (job, request) -> jobs.delete(request, job, Condition.NONE, false));
+                "enable", (job, request, condition) -> jobs.toggle(request, job, condition, Optional.of(false)),
+                "disable", (job, request, condition) -> jobs.toggle(request, job, condition, Optional.of(true)),
+                "delete", (job, request, condition) -> jobs.delete(request, job, condition, false));
     }
 
     private static List<JobName> names(JsonFields in) {
@@ -106,13 +113,14 @@ public class BulkActions {
         return names;
     }
 
-    private static CompletionStage<List<Result>> all(List<JobName> names, Action action, Request request) {
+    private static CompletionStage<List<Result>> all(
+            List<JobName> names, Map<String, String> uids, Action action, Request request) {
         List<CompletableFuture<Result>> running = new ArrayList<>();
         Instant until =
                 request.lateOnArrival() ? request.until() : request.until().plus(EACH.multipliedBy(names.size()));
         for (JobName name : names) {
             Request own = request.part(request.id() + "/" + running.size(), until);
-            running.add(action.on(name, own)
+            running.add(action.on(name, own, Condition.NONE.withUid(Optional.ofNullable(uids.get(name.value()))))
                     .thenApply(outcome -> new Result(name, outcome))
                     .toCompletableFuture());
         }

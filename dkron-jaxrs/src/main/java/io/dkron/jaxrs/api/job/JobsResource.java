@@ -27,6 +27,7 @@ import io.dkron.jaxrs.api.validation.Warnings;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
+import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
@@ -54,6 +55,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -213,11 +215,16 @@ public class JobsResource {
         Request request = Headers.request(call);
         JobName name = new JobName(job);
         boolean cascade = call.query().flag("cascade");
+        Parameters in = new Parameters(call.query());
+        int counted = in.number("followers", 0, 999_999_999, -1);
+        in.check();
+        OptionalInt followers = counted < 0 ? OptionalInt.empty() : OptionalInt.of(counted);
         List<String> warnings = pipelines.ofDeletion(call, name);
         return Failures.answered(
                 call,
                 condition(call, name)
-                        .thenCompose(condition -> jobs.delete(request, name, condition, cascade))
+                        .thenCompose(
+                                condition -> jobs.delete(request, name, condition.withFollowers(followers), cascade))
                         .thenApply(outcome -> {
                             if (!(outcome instanceof Outcome.Deleted deleted)) {
                                 return again(call, outcome, 200);

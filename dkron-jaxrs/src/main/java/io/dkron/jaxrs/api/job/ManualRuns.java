@@ -3,6 +3,7 @@ package io.dkron.jaxrs.api.job;
 import io.dkron.core.access.Role;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
+import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
@@ -68,11 +69,12 @@ public class ManualRuns {
         boolean evenDisabled = call.v1();
         boolean inTurn = call.query().flag("queue");
         boolean force = isForced(call.query());
+        Condition sameJob = Condition.NONE.withUid(call.header(Headers.JOB_UID));
         return Failures.answered(
                 call,
                 runs.run(
                                 request,
-                                now -> new Event.Run(now, request, name, evenDisabled, input, inTurn, force),
+                                now -> new Event.Run(now, request, name, evenDisabled, input, inTurn, force, sameJob),
                                 wait.atMost())
                         .thenApply(progress -> withQueueId(progress, ran(call, name, progress, wait, spelling)))
                         .thenApply(response -> withWarnings(response, sent.warnings())));

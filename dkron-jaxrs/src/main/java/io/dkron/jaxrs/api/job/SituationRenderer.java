@@ -5,6 +5,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
+import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.situation.SituationReader;
 import io.dkron.core.situation.SituationReason;
@@ -90,7 +91,9 @@ public final class SituationRenderer {
     byte[] addTo(byte[] json, Job job) {
         return wanted
                 ? withField(
-                        json, "situation", Rendered.json(reader.orElseThrow().of(job)::write))
+                        withField(json, "uid", Json.write(job.state().uid())),
+                        "situation",
+                        Rendered.json(reader.orElseThrow().of(job)::write))
                 : json;
     }
 

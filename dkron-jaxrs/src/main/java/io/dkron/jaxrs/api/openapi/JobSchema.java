@@ -29,6 +29,9 @@ final class JobSchema {
                 onRequest(
                         "Situation", "What the job is doing and why. Only if the request has the parameter explain."));
         properties.put(
+                "uid",
+                Map.of("type", "string", "readOnly", true, "description", "Its Dkron-Job-Uid. Only beside situation."));
+        properties.put(
                 "pipeline",
                 onRequest(
                         "FoldedPipeline",

@@ -9,6 +9,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.UndoneWorkDismissal;
 import io.dkron.core.json.Json;
 import io.dkron.core.kind.RecordChange;
+import io.dkron.core.problem.Problem;
 import io.dkron.core.task.ShownFailures;
 import io.dkron.core.task.TaskState;
 import io.dkron.core.task.TaskTotals;
@@ -33,12 +34,17 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Takes undone work off the overview until something new fails. */
 @Path("v1/jobs/{job}/dismissals")
@@ -64,13 +70,14 @@ public class DismissalsResource {
         Call call = Call.of(http);
         List<UndoneWorkDismissal> dismissals = new ArrayList<>();
         List<String> left = new ArrayList<>();
+        Predicate<LocalDate> seen = seenDays(call);
         undoneWork
                 .finder()
                 .read(find(name), JobVisibility.of(call, jobs)::has)
                 .undone()
                 .forEach((job, undone) -> {
                     if (call.caller().may(Role.RUN, job.definition())) {
-                        dismissals.add(stored(job).withDays(undone.days()));
+                        dismissals.add(stored(job).withDays(undone.days(), seen));
                     } else if (!stored(job).covers(undone.days())) {
                         left.add(job.name().value());
                     }
@@ -95,6 +102,19 @@ public class DismissalsResource {
                 ? List.of()
                 : List.of(stored(job).withTasksUntil(Instant.now()));
         return save(Call.of(http), dismissals, List.of());
+    }
+
+    private static Predicate<LocalDate> seenDays(Call call) {
+        Optional<String> listed = call.query().value("days");
+        if (listed.isEmpty()) {
+            return day -> true;
+        }
+        try {
+            return Stream.of(listed.get().split(",", -1)).map(LocalDate::parse).collect(Collectors.toSet())::contains;
+        } catch (DateTimeParseException e) {
+            throw ApiProblem.parameters(
+                    List.of(new Problem("days", "must be dates such as 2027-01-31, separated by commas")));
+        }
     }
 
     private Job find(String name) {

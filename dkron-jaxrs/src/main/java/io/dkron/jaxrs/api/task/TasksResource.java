@@ -241,10 +241,14 @@ public class TasksResource {
             @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("key") String key) {
         Call call = Call.of(http);
         requireKey(http, key);
+        Parameters in = new Parameters(call.query());
+        Optional<TaskState> state =
+                in.choice("state", TaskState::named, "scheduled, running, success, failed, cancelled");
+        in.check();
         return change(
                 call,
                 job,
-                new TaskRequest.Cancel(key),
+                new TaskRequest.Cancel(key, state),
                 task -> call.answer(TaskState.RUNNING.text().equals(task.get("state")) ? 202 : 200, Json.write(task)));
     }
 

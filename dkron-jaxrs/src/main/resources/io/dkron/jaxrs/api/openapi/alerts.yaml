@@ -118,6 +118,10 @@ components:
         may_settle:
           type: boolean
           description: whether it is an open run_lost, and the caller can settle a lost run of its job; not in events
+        lost_executions:
+          type: array
+          items: {type: string}
+          description: the ids of the runs that the caller can settle; not in events
         job_deleted:
           type: boolean
           description: whether it is about the runs of a deleted job, and so cannot be acknowledged; not in events

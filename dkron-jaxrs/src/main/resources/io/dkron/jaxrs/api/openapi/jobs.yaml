@@ -147,6 +147,7 @@ paths:
               properties:
                 action: {type: string, enum: [run, enable, disable, delete]}
                 names: {type: array, items: {type: string}}
+                uids: {type: object, additionalProperties: {type: string}, description: the required uid of a job by its name}
       responses:
         '200':
           description: one result for each name
@@ -254,6 +255,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/JobInPath'
         - {name: cascade, in: query, schema: {type: boolean}, description: also delete its dependents}
+        - {name: followers, in: query, schema: {type: integer}, description: 412 unless so many other jobs would be deleted}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/JobUid'
@@ -269,6 +271,7 @@ paths:
       x-role: run
       parameters:
         - $ref: '#/components/parameters/JobInPath'
+        - $ref: '#/components/parameters/JobUid'
         - $ref: '#/components/parameters/IdempotencyKey'
         - {name: Prefer, in: header, schema: {type: string}, description: 'respond-async, or wait=SECONDS'}
         - name: force
@@ -356,6 +359,7 @@ paths:
       x-role: run
       parameters:
         - $ref: '#/components/parameters/JobInPath'
+        - $ref: '#/components/parameters/JobUid'
         - $ref: '#/components/parameters/IdempotencyKey'
         - {name: Prefer, in: header, schema: {type: string}, description: 'respond-async, or wait=SECONDS'}
         - name: force

@@ -417,6 +417,7 @@ paths:
       x-role: run
       parameters:
         - $ref: '#/components/parameters/JobInPath'
+        - {name: days, in: query, schema: {type: string}, description: 'only these dates, separated by commas'}
       responses:
         '200':
           description: done

@@ -91,6 +91,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/JobInPath'
         - $ref: '#/components/parameters/KeyInPath'
+        - {name: state, in: query, schema: {type: string}, description: 409 unless the task has this state}
       responses:
         '200':
           description: cancelled

@@ -116,7 +116,7 @@ class OpenApiTest {
         JobFields.all().forEach(field -> examples.put(field.jsonName(), field.exampleJson()));
         Job job = JobJson.read(Json.write(examples));
         assertThat(fields("Job"))
-                .filteredOn(field -> !List.of("situation", "pipeline").contains(field))
+                .filteredOn(field -> !List.of("situation", "uid", "pipeline").contains(field))
                 .isEqualTo(keys(JobJson.write(job, List.of(), Profile.V4)));
         Execution cut = new Execution(
                         new ExecutionId(1, "n"),

@@ -1,5 +1,6 @@
 package io.dkron.server.service.execution;
 
+import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
@@ -273,8 +274,9 @@ public final class ExecutionService {
      * @param atMost how long to wait; zero for not at all
      */
     public CompletionStage<RunAnswer> run(
-            Request request, JobName job, boolean evenDisabled, RunInput input, Duration atMost) {
-        return leader.ask(request, now -> new Event.Run(now, request, job, evenDisabled, input))
+            Request request, JobName job, boolean evenDisabled, RunInput input, Condition condition, Duration atMost) {
+        return leader.ask(
+                        request, now -> new Event.Run(now, request, job, evenDisabled, input, false, false, condition))
                 .thenCompose(outcome -> follow(outcome, atMost));
     }
 
