@@ -128,7 +128,7 @@ public final class SecretCommand extends AccountCommands.Group {
                 rows.add(List.of(
                         Safe.text(Fields.text(secret, "name")),
                         Fields.time(secret, "changed_at").map(Object::toString).orElse("-"),
-                        scopes.isEmpty() ? "all" : Safe.text(String.join(", ", scopes)),
+                        scopes.isEmpty() ? "no scope" : Safe.text(String.join(", ", scopes)),
                         users.isEmpty() ? "-" : Safe.text(String.join(", ", users)),
                         callers.isEmpty() ? "-" : Safe.text(String.join(", ", callers))));
                 troubles.add(Fields.text(secret, "trouble"));

@@ -34,8 +34,11 @@ final class AccountMerger {
     private final Map<String, byte[]> accounts = new TreeMap<>();
     private final Set<String> auditKeys = new HashSet<>();
 
-    /** @param records to store, by key. Admins come first, so that one of them can repeat an interrupted restore */
-    record Merge(Map<String, byte[]> records, RestoredAccounts summary) {}
+    /**
+     * @param records to store, by key. Admins come first, so that one of them can repeat an interrupted restore
+     * @param gone the caller names of the backup's accounts that were removed, even if another account has the name now
+     */
+    record Merge(Map<String, byte[]> records, RestoredAccounts summary, Set<String> gone) {}
 
     AccountMerger(Keys keys, BackupInfo info) {
         this.keys = keys;
@@ -71,6 +74,7 @@ final class AccountMerger {
         List<String> added = new ArrayList<>();
         List<String> kept = new ArrayList<>();
         List<String> revoked = new ArrayList<>();
+        Set<String> gone = new HashSet<>();
         for (String key : adminsFirst()) {
             Optional<Account> saved = account(key, accounts.get(key));
             Optional<String> name = saved.map(account -> account.id().callerName());
@@ -78,14 +82,18 @@ final class AccountMerger {
                 if (!saved.map(AccountMerger::access).equals(present.get(key).map(AccountMerger::access))) {
                     name.ifPresent(kept::add);
                 }
+                if (!saved.map(Account::created).equals(present.get(key).map(Account::created))) {
+                    name.ifPresent(gone::add);
+                }
             } else if (isSource || (saved.isPresent() && wasDeleted(target, saved.get()))) {
                 name.ifPresent(revoked::add);
+                name.ifPresent(gone::add);
             } else {
                 records.put(key, accounts.get(key));
                 name.ifPresent(added::add);
             }
         }
-        return new Merge(records, new RestoredAccounts(added, kept, revoked));
+        return new Merge(records, new RestoredAccounts(added, kept, revoked), gone);
     }
 
     private List<String> adminsFirst() {

@@ -13,6 +13,7 @@ import io.dkron.core.store.StoreException;
 import io.dkron.core.upkeep.ValueFitter;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -164,8 +165,12 @@ public final class RestorePlan {
         return accounts;
     }
 
-    /** Reads the backup again, and passes on all records to store, except for the accounts. */
-    void forEachRecord(BiConsumer<String, byte[]> records) throws IOException {
+    /**
+     * Reads the backup again, and passes on all records to store, except for the accounts.
+     *
+     * @param gone callers that secrets must not name any more
+     */
+    void forEachRecord(Set<String> gone, BiConsumer<String, byte[]> records) throws IOException {
         BiConsumer<String, byte[]> fitted = (key, value) -> {
             // Executions of deleted jobs only waited for a purge or for a notification.
             if (!scope.is(StoredKinds.EXECUTIONS, key) || jobs.contains(jobOfExecution(key))) {
@@ -174,7 +179,7 @@ public final class RestorePlan {
         };
         forEachIncluded((key, value) -> {
             if (scope.isUserData(key) && !scope.is(StoredKinds.ACCOUNTS, key)) {
-                fitted.accept(key, converted(key, value));
+                fitted.accept(key, converted(key, value, gone));
             }
         });
         unfinished
@@ -186,13 +191,16 @@ public final class RestorePlan {
         }
     }
 
-    private byte[] converted(String key, byte[] value) {
+    private byte[] converted(String key, byte[] value, Set<String> gone) {
         return read(StoredKinds.EXECUTIONS, key, value)
                 .flatMap(unfinished::ended)
                 .map(StoredKinds.EXECUTIONS::write)
                 .or(() -> read(StoredKinds.JOBS, key, value)
                         .flatMap(unfinished::counted)
                         .map(StoredKinds.JOBS::write))
+                .or(() -> read(StoredKinds.SECRETS, key, value)
+                        .filter(secret -> !Collections.disjoint(secret.callers(), gone))
+                        .map(secret -> StoredKinds.SECRETS.write(secret.without(gone))))
                 .orElse(value);
     }
 }

@@ -23,7 +23,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -117,11 +116,11 @@ public final class StoreRestorer {
      * @throws BackupException if it is refused, or does not complete
      */
     public void run(Claim claim, Supplier<String> nonces) {
-        Map<String, byte[]> accounts;
+        AccountMerger.Merge accounts;
         try {
             prepareFence(claim, nonces);
             check(); // the fence was read first, so the first commit fails if anything has changed since
-            accounts = plan.accounts().merge(store).records();
+            accounts = plan.accounts().merge(store);
         } catch (StoreException e) {
             throw new BackupException(Reason.UNAVAILABLE, "the store cannot be read: " + e.getMessage(), e);
         }
@@ -130,8 +129,8 @@ public final class StoreRestorer {
             BatchPacker packer =
                     new BatchPacker(store.limits(), (batch, size) -> commitNext(batch.put(keys.copying(), marker)));
             deleteOldData(packer);
-            plan.forEachRecord(packer::put);
-            accounts.forEach(packer::put);
+            plan.forEachRecord(accounts.gone(), packer::put);
+            accounts.records().forEach(packer::put);
             packer.flush();
             finish();
         } catch (StoreException | IOException e) {

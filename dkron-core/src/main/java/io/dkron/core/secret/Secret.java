@@ -56,10 +56,10 @@ public record Secret(
                         .anyMatch(grant -> grant.unrestricted() || jobs.stream().anyMatch(grant::liesWithin));
     }
 
-    /** The same secret, without that caller. */
-    public Secret without(String caller) {
+    /** The same secret, without those callers. */
+    public Secret without(Set<String> removed) {
         List<String> others =
-                callers.stream().filter(name -> !name.equals(caller)).toList();
+                callers.stream().filter(name -> !removed.contains(name)).toList();
         return new Secret(name, sealed, key, jobs, others, changed, changedBy);
     }
 

@@ -36,6 +36,8 @@ import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.queue.QueuedRun;
+import io.dkron.core.secret.Secret;
+import io.dkron.core.secret.SecretRecords;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.Entries;
 import io.dkron.core.store.Layout;
@@ -357,6 +359,41 @@ class StoreRestorerTest {
 
         assertThat(restore(true).accounts().revoked()).containsExactly("gone");
         assertThat(content()).doesNotContainKey("_dkron/access/user/gone");
+    }
+
+    @Test
+    void aRestoredSecretNamesNoCallerThatWasRemovedSince() throws IOException {
+        store.commit(new Batch().put(LAYOUT.keys().leader(), LeaderRecords.JSON.write(SOURCE)));
+        List<String> callers = List.of("root", "changed", "gone", "replaced", "oidc:anna");
+        backup.put("_dkron/access/user/root", user("root", Instant.EPOCH));
+        Stream.of("changed", "gone", "replaced")
+                .forEach(name -> backup.put("_dkron/access/user/" + name, user(name, TAKEN)));
+        String key = StoredKinds.SECRETS.key(LAYOUT.keys(), "db");
+        backup.put(
+                key.substring("new/".length()),
+                StoredKinds.SECRETS.write(new Secret("db", "c2VhbGVk", "k1", List.of(), callers, TAKEN, "")));
+        restore(false);
+        store.commit(new Batch()
+                .put("new/_dkron/access/user/changed", account("changed", Role.READ))
+                .delete("new/_dkron/access/user/gone")
+                .put("new/_dkron/access/user/replaced", user("replaced", NOW)));
+
+        restore(true);
+
+        assertThat(SecretRecords.JSON.read(store.get(key).orElseThrow().value()).callers())
+                .containsExactly("root", "changed", "oidc:anna");
+    }
+
+    private static byte[] user(String name, Instant created) {
+        return StoredKinds.ACCOUNTS.write(new Account(
+                Account.Kind.USER,
+                name,
+                Caller.SYSTEM.grants(),
+                "hash",
+                created,
+                "",
+                Optional.empty(),
+                Optional.empty()));
     }
 
     private static byte[] deletion() {

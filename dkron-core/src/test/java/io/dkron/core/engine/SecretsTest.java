@@ -270,7 +270,7 @@ class SecretsTest {
                 .isEqualTo(new Outcome.Invalid(List.of(new Problem(
                         "executor_config.env_secrets",
                         "the secret db is not available to anna, whose grant does not lie within its scope;"
-                                + " an admin can add this name to its callers"))));
+                                + " an admin can allow it by: dkron secret set db --keep-value --caller anna"))));
         assertThat(saveAs(caller("lint", "read"), true)).isInstanceOf(Outcome.Checked.class);
     }
 }

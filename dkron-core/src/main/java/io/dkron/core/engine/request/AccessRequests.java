@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -193,7 +194,8 @@ public final class AccessRequests {
                 .filter(secret -> secret.callers().contains(caller))
                 .toList();
         for (Secret secret : named) {
-            records.apply(RecordChange.of(StoredKinds.SECRETS, secret.name(), Optional.of(secret.without(caller))));
+            records.apply(
+                    RecordChange.of(StoredKinds.SECRETS, secret.name(), Optional.of(secret.without(Set.of(caller)))));
             Subject subject = new Subject(StoredKinds.SECRETS.name(), secret.name());
             changes.note(event, subject, Change.CHANGED, "removed the caller " + caller);
             writes.part();

@@ -76,8 +76,10 @@ public final class JobRequests {
     public void register(CommandHandlers handlers, RecordRequests records, ServerSaveRule servers) {
         handlers.on(Event.Save.class, command -> {
             Caller caller = command.request().caller();
-            List<Problem> problems = new ArrayList<>(records.problems(command.definition(), caller));
+            List<Problem> problems = new ArrayList<>();
+            // First, because its remedy replaces the token, which undoes the remedy for a secret.
             servers.problem(command.definition(), caller).ifPresent(problems::add);
+            problems.addAll(records.problems(command.definition(), caller));
             return problems.isEmpty()
                     ? save(command, servers.confined(command.definition(), caller))
                     : new Outcome.Invalid(problems);

@@ -87,16 +87,14 @@ public final class SecretHooks implements RecordHooks<Secret> {
         }
         // A caller who may not edit the job only validates it, for somebody else to save.
         if (caller.may(Role.EDIT, job) && !secret.isAvailableTo(caller, job)) {
-            if (secret.jobs().isEmpty()) {
-                return Optional.of("the secret " + name + " is not available to " + caller.name()
-                        + ", since it has no scope; an admin can allow it by: dkron secret set " + name
-                        + " --keep-value"
-                        + Stream.concat(secret.callers().stream(), Stream.of(caller.name()))
-                                .map(each -> " --caller " + ServerSaveRule.quoted(each))
-                                .collect(Collectors.joining()));
-            }
             return Optional.of("the secret " + name + " is not available to " + caller.name()
-                    + ", whose grant does not lie within its scope; an admin can add this name to its callers");
+                    + (secret.jobs().isEmpty()
+                            ? ", since it has no scope"
+                            : ", whose grant does not lie within its scope")
+                    + "; an admin can allow it by: dkron secret set " + name + " --keep-value"
+                    + Stream.concat(secret.callers().stream(), Stream.of(caller.name()))
+                            .map(each -> " --caller " + ServerSaveRule.quoted(each))
+                            .collect(Collectors.joining()));
         }
         return Optional.empty();
     }
