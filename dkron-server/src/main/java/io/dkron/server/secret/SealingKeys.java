@@ -89,9 +89,10 @@ final class SealingKeys {
         return List.copyOf(keys.keySet());
     }
 
-    /** Appends keys to the file, so the one that seals stays the same. */
-    synchronized void add(List<String> lines) throws CannotOpenException {
-        Set<String> all = new LinkedHashSet<>(fromFile().keySet());
+    /** @param first whether they come before the file's own keys, so that one of them seals from now on */
+    synchronized void add(List<String> lines, boolean first) throws CannotOpenException {
+        Set<String> all = new LinkedHashSet<>(first ? lines : List.of());
+        all.addAll(fromFile().keySet());
         all.addAll(lines);
         Path path = file.orElseThrow(); // the data directory has a default
         try {
@@ -116,7 +117,7 @@ final class SealingKeys {
         byte[] fresh = new byte[NEW_BYTES];
         new SecureRandom().nextBytes(fresh);
         String line = Base64.getEncoder().encodeToString(fresh);
-        add(List.of(line));
+        add(List.of(line), true);
         return derived(line);
     }
 

@@ -46,11 +46,15 @@ public final class SecretDirectory {
 
     /** The ids of the keys that stored secrets need, and that this server lacks. */
     Set<String> missingKeyIds() throws CannotOpenException {
-        Set<String> ids = all().stream().map(Secret::key).collect(Collectors.toCollection(HashSet::new));
+        Set<String> ids = new HashSet<>(usedKeyIds());
         if (!ids.isEmpty()) {
             ids.removeAll(box.keyIds());
         }
         return ids;
+    }
+
+    Set<String> usedKeyIds() {
+        return all().stream().map(Secret::key).collect(Collectors.toSet());
     }
 
     SealingKeys keys() {

@@ -55,7 +55,8 @@ public final class SecretKeyExchange extends SecretKeysGrpc.SecretKeysImplBase {
             for (Map.Entry<String, Channel> server : otherServers.get().entrySet()) {
                 List<String> keys = ask(server.getKey(), server.getValue(), missing);
                 if (!keys.isEmpty()) {
-                    secrets.keys().add(keys);
+                    // Keys that open no secret were retired while this server was away, and must not seal again.
+                    secrets.keys().add(keys, missing.equals(secrets.usedKeyIds()));
                     LOG.log(Level.INFO, "key of secrets copied from={0}", server.getKey());
                     missing = secrets.missingKeyIds();
                 }

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +92,8 @@ class ClosedPortsIT {
                     .toCompletableFuture()
                     .get(LONG.toSeconds(), TimeUnit.SECONDS);
             String key = OwnKey.read(base.resolve("s1")).orElseThrow();
+            String retired = Base64.getEncoder().encodeToString(new byte[32]);
+            Files.writeString(Files.createDirectory(base.resolve("s2")).resolve("secrets.key"), retired);
 
             try (InProcessServer second = server(
                     2, Map.of(Setting.RETRY_JOIN, network + 1, Setting.RETRY_INTERVAL, "1s", Setting.ENCRYPT, key))) {
@@ -101,7 +104,10 @@ class ClosedPortsIT {
                                 .extracting(SecretService.Listed::trouble)
                                 .containsExactly(""));
                 Path copy = base.resolve("s2/secrets.key");
-                assertThat(copy).hasSameTextualContentAs(base.resolve("s1/secrets.key"));
+                assertThat(Files.readAllLines(copy))
+                        .as("the key in use comes first")
+                        .containsExactly(
+                                Files.readString(base.resolve("s1/secrets.key")).strip(), retired);
                 assertThat(Files.getPosixFilePermissions(copy)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
             }
         }
