@@ -11,11 +11,12 @@ test('Disable leaves a job disabled that somebody else has just disabled', async
     let disabled = true;
     t.mock.method(globalThis, 'fetch', async (url, { body }) => {
         disabled = url.endsWith('/toggle') ? !disabled : JSON.parse(body).action === 'disable';
+        assert.deepEqual(JSON.parse(body).uids, { a: 'u1' });
         return Response.json([{ name: 'a', status: 200 }]);
     });
 
-    assert.deepEqual([await setDisabled('a', true), disabled], [true, true]);
-    assert.deepEqual([await setDisabled('a', false), disabled], [true, false]);
+    assert.deepEqual([await setDisabled({ name: 'a', uid: 'u1' }, true), disabled], [true, true]);
+    assert.deepEqual([await setDisabled({ name: 'a', uid: 'u1' }, false), disabled], [true, false]);
 });
 
 test('all is well only with a leader, a store and a connection', () => {

@@ -72,8 +72,8 @@ export async function runJob(job, button, initial) {
  * Disables or enables a job, whatever its state is by now. Resolves to whether that succeeded. Only the bulk route states
  * the wanted state with the role run; the job's own route toggles.
  */
-export async function setDisabled(name, disabled, button) {
-    const body = JSON.stringify({ action: disabled ? 'disable' : 'enable', names: [name] });
+export async function setDisabled({ name, uid }, disabled, button) {
+    const body = JSON.stringify({ action: disabled ? 'disable' : 'enable', names: [name], uids: { [name]: uid } });
     const done = await doing(button, 'toggle.failed', name, async () => {
         const { data: [result] } = await request('/v1/jobs/bulk', { method: 'POST', body, headers: { 'Content-Type': 'application/json' } });
         if (result.status >= 300) {
@@ -90,12 +90,12 @@ export async function setDisabled(name, disabled, button) {
  */
 export async function deleteJob(name, button) {
     const [found, listed] = await Promise.all([doing(button, 'delete.failed', name, () => request(jobApi(name))), followersOf(name)]);
-    const answer = found && await confirmDelete(name, listed);
+    const answer = found && await confirmDelete(name, listed.map((follower) => follower.name));
     if (!answer) {
         return false;
     }
     const followers = answer.cascade ? await followersOf(name) : [];
-    if (followers.some((follower) => !listed.includes(follower))) {
+    if (followers.some(({ uid }) => !listed.some((shown) => shown.uid === uid))) {
         note('failed', about('delete.moreFollowers', name));
         return deleteJob(name, button);
     }
@@ -108,7 +108,9 @@ export async function deleteJob(name, button) {
 async function followersOf(name) {
     try {
         const { followers } = await import(`./chain-model.js`);
-        return followers(await get(jobApi(name, 'chain')));
+        const chain = await get(jobApi(name, 'chain'));
+        const names = new Set(followers(chain));
+        return chain.jobs.filter((job) => names.has(job.name));
     } catch (failure) {
         if (!(failure instanceof ApiError)) {
             throw failure;

@@ -253,7 +253,7 @@ class Job extends Page {
         this.resumeButton = actionButton('run', say('chain.resume'), (button) => this.#resume(button));
         this.resumeButton.classList.add('primary');
         this.toggleButton = actionButton('disabled', say('action.disable'), async (button) => {
-            if (await setDisabled(this.name, !this.job.disabled, button)) {
+            if (await setDisabled({ name: this.name, uid: this.uid }, !this.job.disabled, button)) {
                 this.reload();
             }
         });

@@ -35,7 +35,7 @@ export class JobRow {
         this.runButton = actionButton('run', say('action.run.job', plain(name)), (button) => runJob(this.job, button), true);
         this.toggleButton = actionButton('disabled', say('action.disable.job', plain(name)), async (button) => {
             const disabled = !this.job.disabled;
-            if (await setDisabled(name, disabled, button)) {
+            if (await setDisabled(this.job, disabled, button)) {
                 this.update({ ...this.job, disabled });
                 list.choose([this.job], this.chosen.checked);
                 announce(say(disabled ? 'toggle.off' : 'toggle.on', plain(name)));

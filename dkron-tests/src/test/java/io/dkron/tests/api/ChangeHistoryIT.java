@@ -90,6 +90,12 @@ class ChangeHistoryIT {
                 .json();
         assertThat(restored.at("/executor_config/command").asText()).isEqualTo("echo two");
         assertThat(restored.path("disabled").asBoolean()).isTrue();
+        as(deploy, "DELETE", path, "");
+        assertThat(as(deploy, "POST", path + "/revisions/" + first + "/restore", "")
+                        .json()
+                        .path("disabled")
+                        .asBoolean())
+                .isTrue();
         assertThat(as(deploy, "POST", path + "/revisions/17/restore", "").status())
                 .isEqualTo(404);
         assertThat(as(newToken("history-read", "run"), "POST", path + "/revisions/" + first + "/restore", "")

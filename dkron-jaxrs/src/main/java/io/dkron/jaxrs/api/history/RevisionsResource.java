@@ -107,7 +107,7 @@ public class RevisionsResource {
         return Rendered.counted(answer, call, all.size(), rows).build();
     }
 
-    /** Saves the job as it was then, if it passes the checks of today. It stays enabled or disabled as it is now. */
+    /** Saves the job as it was then, if it passes the checks of today. It stays enabled or disabled as it was last. */
     @POST
     @Path("{id}/restore")
     @Needs(Role.EDIT)
@@ -116,7 +116,8 @@ public class RevisionsResource {
             @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("id") String id) {
         Call call = Call.of(http);
         Request request = Headers.request(call);
-        Job then = rows(call, job).stream()
+        List<Row> rows = rows(call, job);
+        Job then = rows.stream()
                 .map(Row::revision)
                 .filter(revision -> Long.toString(revision.id()).equals(id))
                 .findFirst()
@@ -132,10 +133,12 @@ public class RevisionsResource {
         JobService.SaveMode mode = new JobService.SaveMode(false, call.query().flag("dry_run"));
         Optional<Job> before = pipelines.beforeSave(call, then.name());
         Optional<Job> current = jobs.find(then.name()).map(CatalogJob::job);
-        JobDefinition restored = then.definition()
-                .with()
-                .disabled(current.orElse(then).definition().disabled())
-                .build();
+        Job last = current.or(() -> rows.stream()
+                        .flatMap(row -> row.revision().job().stream())
+                        .findFirst())
+                .orElse(then);
+        JobDefinition restored =
+                then.definition().with().disabled(last.definition().disabled()).build();
         Condition asked = condition(call, then.name());
         // This server's copy may lack a change of disabled, which the save must not undo.
         Condition condition = asked.equals(Condition.NONE) && current.isPresent()

@@ -71,6 +71,7 @@ public class ChainResource {
     private static void state(JsonOut json, Job job, JobVisibility sight) {
         json.startObject()
                 .text("name", job.name().value())
+                .text("uid", job.state().uid())
                 .text("status", JobHealth.status(job).text())
                 .bool("disabled", job.definition().disabled());
         job.definition().parent().filter(sight::has).ifPresent(parent -> json.text("parent_job", parent.value()));

@@ -87,6 +87,7 @@ paths:
                       type: object
                       properties:
                         name: {type: string}
+                        uid: {type: string}
                         status: {type: string}
                         disabled: {type: boolean}
                         parent_job: {type: string, description: absent if it has none that the caller may see}
