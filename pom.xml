@@ -17,6 +17,7 @@
     </licenses>
 
     <modules>
+        <module>dkron-schedule</module>
         <module>dkron-core</module>
         <module>liberty/runtime</module>
         <module>dkron-agent</module>
@@ -46,10 +47,9 @@
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <!-- Fixed, so that two builds of one commit are the same bytes. -->
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-        <!-- Released: applications on Java 17 use the libraries, and servers on Debian 12 upgrade in place. -->
-        <maven.compiler.release>17</maven.compiler.release>
-        <!-- The oldest JDK that can run the build. Profile checks raises it. -->
-        <dkron.jdk>${maven.compiler.release}</dkron.jdk>
+        <maven.compiler.release>25</maven.compiler.release>
+        <!-- The libraries live in other people's programs, which may still run on this Java. -->
+        <dkron.libraries.release>17</dkron.libraries.release>
         <!-- Whether slow runs are wanted whole: profile long. -->
         <dkron.tests.long>false</dkron.tests.long>
         <!-- Whether no server may be started, and all must be short: ./test quick. -->
@@ -185,6 +185,11 @@
 
     <dependencyManagement>
         <dependencies>
+            <dependency>
+                <groupId>io.dkron</groupId>
+                <artifactId>dkron-schedule</artifactId>
+                <version>${project.version}</version>
+            </dependency>
             <dependency>
                 <groupId>io.dkron</groupId>
                 <artifactId>dkron-core</artifactId>
@@ -745,8 +750,8 @@
                                     <message>The build needs Maven 3.10 or newer. On Linux, ./dkron and ./test fetch one and say where it is.</message>
                                 </requireMavenVersion>
                                 <requireJavaVersion>
-                                    <version>${dkron.jdk}</version>
-                                    <message>This build needs a JDK ${dkron.jdk} or newer. With -Dfast, which leaves out the static checks, JDK 17 is enough.</message>
+                                    <version>25</version>
+                                    <message>The build needs a JDK 25 or newer. Install one, and put it first on the PATH or set JAVA_HOME.</message>
                                 </requireJavaVersion>
                             </rules>
                         </configuration>
@@ -845,7 +850,6 @@
                 </property>
             </activation>
             <properties>
-                <dkron.jdk>25</dkron.jdk>
                 <dkron.skipTraining>false</dkron.skipTraining>
                 <!-- What only warns takes most of the time, and fails nothing: profile long shows it. -->
                 <dkron.checks>-XepDisableAllWarnings</dkron.checks>
@@ -903,6 +907,7 @@
             </activation>
             <properties>
                 <dkron.flattenMode>oss</dkron.flattenMode>
+                <maven.compiler.release>${dkron.libraries.release}</maven.compiler.release>
             </properties>
         </profile>
         <profile>

@@ -22,6 +22,10 @@
 
     <dependencies>
         <dependency>
+            <groupId>io.dkron</groupId>
+            <artifactId>dkron-schedule</artifactId>
+        </dependency>
+        <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-core</artifactId>
         </dependency>

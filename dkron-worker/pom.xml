@@ -23,15 +23,9 @@
             <version>${project.version}</version>
         </dependency>
         <dependency>
-            <!-- Only its schedules are copied into the jar, under another package; the installed pom does not list it. -->
+            <!-- It is copied into the jar, under another package; the installed pom does not list it. -->
             <groupId>io.dkron</groupId>
-            <artifactId>dkron-core</artifactId>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
+            <artifactId>dkron-schedule</artifactId>
         </dependency>
         <dependency>
             <!-- The provided libraries are used only if the application has them. -->
@@ -121,12 +115,12 @@
                             <minimizeJar>true</minimizeJar>
                             <artifactSet>
                                 <includes>
-                                    <include>io.dkron:dkron-core</include>
+                                    <include>io.dkron:dkron-schedule</include>
                                 </includes>
                             </artifactSet>
                             <filters>
                                 <filter>
-                                    <artifact>io.dkron:dkron-core</artifact>
+                                    <artifact>io.dkron:dkron-schedule</artifact>
                                     <includes>
                                         <include>io/dkron/core/**/*.class</include>
                                     </includes>

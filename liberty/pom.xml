@@ -310,7 +310,7 @@
                                     <description>Cron for a cluster of machines.</description>
                                     <requires>
                                         <require>
-                                            <name>(jre-17-headless or jre-21-headless or jre-25-headless)</name>
+                                            <name>jre-25-headless</name>
                                         </require>
                                         <require>
                                             <name>bash</name>

@@ -92,7 +92,7 @@ class CheckoutTest(unittest.TestCase):
 
     def test_the_launcher_finds_the_jdk_of_homebrew(self) -> None:
         self.script(f"{KEG}/bin/java", 'echo "$@"')
-        (self.root / KEG / "release").write_text('JAVA_VERSION="17.0.1"\n')
+        (self.root / KEG / "release").write_text('JAVA_VERSION="25.0.3"\n')
         self.script("liberty/src/dist/usr/servers/dkron/build.id", "")
         self.assert_ends(self.start(LAUNCHER, "agent", "--server"), 0, "io.dkron.cli.Main agent --server\n")
 

@@ -79,7 +79,7 @@ require_macos_build_tools() {
     fi
     has mvn || missing="$missing maven"
     if [ -n "$missing" ]; then
-        say "the build needs a JDK 17 or newer and Maven. Install what is missing with Homebrew: brew install$missing"
+        say "the build needs a JDK 25 or newer and Maven. Install what is missing with Homebrew: brew install$missing"
         return 1
     fi
     export JAVA_HOME
@@ -92,9 +92,9 @@ macos_jdk() {
     if java=$(command -v java) && [ "$java" != /usr/bin/java ]; then
         home=$("$java" -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java.home = //p') || true
     else
-        home=$(/usr/libexec/java_home -F -v 17+ 2> /dev/null) || true
+        home=$(/usr/libexec/java_home -F -v 25+ 2> /dev/null) || true
     fi
-    for home in "$home" {"${HOMEBREW_PREFIX:-/opt/homebrew}",/usr/local}/opt/openjdk{@25,@21,@17,}/libexec/openjdk.jdk/Contents/Home; do
+    for home in "$home" {"${HOMEBREW_PREFIX:-/opt/homebrew}",/usr/local}/opt/openjdk{@25,}/libexec/openjdk.jdk/Contents/Home; do
         if [ -n "$home" ] && [ -x "$home/bin/javac" ]; then
             echo "$home"
             return

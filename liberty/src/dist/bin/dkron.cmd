@@ -1,6 +1,6 @@
 @echo off
 rem Starts Dkron on Windows: an agent, or any other command. See dkron help.
-rem JAVA_HOME chooses the JDK (17 or newer); DKRON_JAVA_OPTS adds flags of the JVM, last, so they win.
+rem JAVA_HOME chooses the JDK (25 or newer); DKRON_JAVA_OPTS adds flags of the JVM, last, so they win.
 rem There are no blocks in parentheses, which a path such as "Program Files (x86)" would end.
 setlocal EnableExtensions DisableDelayedExpansion
 
@@ -21,11 +21,11 @@ set _dk_arguments=dkron %*
 set "_dk_status=%errorlevel%"
 if not "%_dk_status%"=="1" exit /b %_dk_status%
 
-rem An older Java fails with 1 too. It lacks this option, which came with 17.
-"%_dk_java%" -Xlog:async -version >nul 2>nul
-if errorlevel 1 echo dkron: "%_dk_java%" is too old or broken; install a JDK 17 or newer, or set JAVA_HOME 1>&2
+rem An older Java fails with 1 too. It lacks this option, which came with 25.
+"%_dk_java%" -XX:+UseCompactObjectHeaders -version >nul 2>nul
+if errorlevel 1 echo dkron: "%_dk_java%" is too old or broken; install a JDK 25 or newer, or set JAVA_HOME 1>&2
 exit /b 1
 
 :missing
-echo dkron: no Java found; install a JDK 17 or newer, or set JAVA_HOME 1>&2
+echo dkron: no Java found; install a JDK 25 or newer, or set JAVA_HOME 1>&2
 exit /b 1

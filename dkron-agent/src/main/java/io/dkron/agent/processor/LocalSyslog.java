@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The syslog of this machine, by its socket, in the form of RFC 3164. The socket is of datagrams on most machines,
- * which Java 17 cannot reach: {@code logger} of util-linux writes to it, or to a stream socket where it is one. It gets
+ * which the JDK cannot reach: {@code logger} of util-linux writes to it, or to a stream socket where it is one. It gets
  * the messages in a file, so that nobody waits for it longer than {@link #WITHIN_SECONDS}.
  */
 final class LocalSyslog implements SyslogSink {

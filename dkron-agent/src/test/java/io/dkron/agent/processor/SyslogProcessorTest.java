@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 class SyslogProcessorTest {
-    /** A receiver of datagrams on a Unix socket, which Java 17 has not: one line a message, blanks for line ends. */
+    /** A receiver of datagrams on a Unix socket, which the JDK lacks: one line a message, blanks for line ends. */
     private static final String RECEIVER = """
             use strict; use warnings; use Socket; $| = 1;
             socket(my $s, AF_UNIX, SOCK_DGRAM, 0) or die $!;

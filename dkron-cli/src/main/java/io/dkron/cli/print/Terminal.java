@@ -2,7 +2,6 @@ package io.dkron.cli.print;
 
 import io.dkron.agent.platform.Platform;
 import java.io.Console;
-import java.lang.reflect.InvocationTargetException;
 import java.util.Map;
 
 /**
@@ -32,19 +31,9 @@ public record Terminal(boolean person, boolean colour) {
                         && Platform.terminalHasColours(environment));
     }
 
-    /** Since Java 22 a console can exist without a terminal, and a new method tells whether it has one. */
     public static boolean isAttached() {
         Console console = System.console();
-        if (console == null) {
-            return false;
-        }
-        try {
-            return (boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (NoSuchMethodException e) {
-            return true; // before Java 22, a console implies a terminal
-        } catch (IllegalAccessException | InvocationTargetException e) {
-            return false;
-        }
+        return console != null && console.isTerminal();
     }
 
     public String green(String text) {

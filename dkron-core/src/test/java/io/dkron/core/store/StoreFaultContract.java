@@ -555,7 +555,6 @@ public abstract class StoreFaultContract {
         long giveUp = System.nanoTime() + RECOVERY.toNanos();
         Set<Thread> left = new HashSet<>();
         do {
-            System.gc(); // up to Java 20 an HttpClient ends its thread when it was collected
             left = threads();
             left.removeAll(before);
             pauseBriefly();

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 @Order(Shared.LAST)
 class ArrowsIT {
     private static final List<String> MODULES = List.of(
+            "dkron-schedule",
             "dkron-core",
             "dkron-agent",
             "dkron-raft",

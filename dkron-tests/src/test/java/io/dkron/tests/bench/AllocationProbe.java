@@ -11,11 +11,8 @@ public final class AllocationProbe {
     private AllocationProbe() {}
 
     /** Writes the number to the file. */
-    public static void agentmain(String file) throws IOException, ReflectiveOperationException {
-        // By reflection, since the first updates of JDK 17 lack the method.
-        Object bytes = ThreadMXBean.class
-                .getMethod("getTotalThreadAllocatedBytes")
-                .invoke(ManagementFactory.getThreadMXBean());
-        Files.writeString(Path.of(file), bytes.toString());
+    public static void agentmain(String file) throws IOException {
+        long bytes = ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getTotalThreadAllocatedBytes();
+        Files.writeString(Path.of(file), Long.toString(bytes));
     }
 }

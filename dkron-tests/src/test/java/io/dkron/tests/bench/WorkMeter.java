@@ -104,7 +104,7 @@ final class WorkMeter implements AutoCloseable {
             jvm.loadAgent(probe.toString(), answer.toString());
             return Long.parseLong(Files.readString(answer));
         } catch (AgentLoadException | AgentInitializationException e) {
-            throw new IOException("the probe failed; it needs JDK 17.0.9 or later", e);
+            throw new IOException("the probe failed", e);
         } finally {
             Files.delete(answer);
         }

@@ -101,7 +101,7 @@ class InstallationIT {
     private String javaThatDoes(String script) throws IOException {
         Path java = files.resolve("jdk/bin/java");
         Files.createDirectories(java.getParent());
-        Files.writeString(files.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(files.resolve("jdk/release"), "JAVA_VERSION=\"25.0.3\"\n");
         Files.writeString(java, "#!/bin/sh\n" + script);
         assertThat(java.toFile().setExecutable(true)).isTrue();
         return "JAVA_HOME=" + files.resolve("jdk");
@@ -122,15 +122,13 @@ class InstallationIT {
 
     /** JDK 25 refuses a cache that was made with another value, and then shares not even its own classes. */
     @Test
-    void theTrainingHasTheProfileLevelOfEveryStartFromJdk25On() throws Exception {
+    void theTrainingHasTheProfileLevelOfEveryStart() throws Exception {
         String jdk = javaThatDoes("echo \"$*\"").substring("JAVA_HOME=".length());
-        Files.writeString(files.resolve("jdk/release"), "JAVA_VERSION=\"25.0.3\"\n");
 
         for (String command : List.of("optimize", "agent --server", "agent", "version")) {
             assertThat(dkron(Map.of("JAVA_HOME", jdk), command.split(" ")).output())
                     .as(command)
-                    .contains("-XX:TypeProfileLevel=0")
-                    .doesNotContain("PerfDataSamplingInterval");
+                    .contains("-XX:TypeProfileLevel=0");
         }
     }
 

@@ -1,90 +1,64 @@
 package io.dkron.tests.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Command;
 import io.dkron.tests.support.Distribution;
-import io.dkron.tests.support.DkronProcess;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
+import java.util.Collections;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The other tests run on the JDK of the build, so they would not notice a dependency that needs more than Java 17. */
+/** Nodes need Java 25, while the libraries for applications still run on Java 17. */
 class OldestJavaIT {
     private static final int CLASS_VERSION_OF_JAVA_17 = 61;
 
     @Test
-    void aServerOnJava17RunsAJobAndServesTheDashboard(@TempDir Path files) throws IOException {
+    void theLauncherRefusesJava17AndSaysWhatToInstall() throws IOException {
         Optional<Path> java = java17();
         assumeTrue(java.isPresent(), "needs Java 17 in /usr/lib/jvm");
-        Path written = files.resolve("written");
-        try (DkronProcess server = DkronProcess.in(files.resolve("server"))
-                .env("JAVA_HOME", java.get().toString())
-                .start()) {
-            assertThat(ProcessHandle.of(server.pid()).orElseThrow().info().command())
-                    .contains(java.get().resolve("bin/java").toRealPath().toString());
+        String dkron = Distribution.home().resolve("bin/dkron").toString();
 
-            server.api().save(Api.shell("old-java", "@every 1s", "touch " + written));
+        Command.Outcome outcome = Command.feed("", "env", "JAVA_HOME=" + java.get(), dkron, "version");
 
-            await().atMost(Duration.ofMinutes(2)).until(() -> Files.exists(written));
-            assertThat(server.api().get("/ui/").status()).isEqualTo(200);
-        }
+        assertThat(outcome.ok()).isFalse();
+        assertThat(outcome.output()).contains("Java 17", "is too old; install a JDK 25 or newer");
     }
 
-    /** Covers what a server loads only on demand, such as the clients of stores and brokers. */
-    @Test
-    void everyClassThatWeAddToLibertyLoadsOnJava17() throws IOException {
-        Map<String, Integer> versions = new TreeMap<>();
-        Path home = Distribution.home();
-        List<Path> shipped;
-        try (Stream<Path> all = Files.walk(home)) {
-            shipped = all.filter(file -> Files.isRegularFile(file)
-                            && !file.startsWith(home.resolve("wlp"))
-                            && !file.startsWith(home.resolve("cache")))
-                    .toList();
-        }
-        for (Path file : shipped) {
-            try (InputStream content = Files.newInputStream(file)) {
-                collect(
-                        home.relativize(file.getParent()).toString(),
-                        file.getFileName().toString(),
-                        content,
-                        versions);
+    /** The other tests run on the JDK of the build, so they would not notice a newer class, such as a copied one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"client", "worker", "worker-test", "spring-boot-starter", "cdi"})
+    void everyClassOfALibraryLoadsOnJava17(String library) throws IOException {
+        Set<Integer> versions = new TreeSet<>();
+        Path target = Distribution.root().resolve("dkron-" + library).resolve("target");
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(target, "dkron-*.jar")) {
+            for (Path jar : jars) {
+                collect(jar, versions);
             }
         }
 
-        assertThat(versions.keySet())
-                .anyMatch(name -> name.contains("jgroups"))
-                .anyMatch(name -> name.contains("lettuce"))
-                .anyMatch(name -> name.contains("kafka"));
-        versions.values().removeIf(version -> version <= CLASS_VERSION_OF_JAVA_17);
-        assertThat(versions).isEmpty();
+        assertThat(Collections.max(versions)).isEqualTo(CLASS_VERSION_OF_JAVA_17);
     }
 
-    /** Notes the highest class version of each archive or folder. */
-    private static void collect(String parent, String name, InputStream content, Map<String, Integer> versions)
-            throws IOException {
-        if (name.matches(".*\\.(jar|war|rar|ear|zip|backend)")) {
-            ZipInputStream archive = new ZipInputStream(content); // closing it would close the one around it
+    private static void collect(Path jar, Set<Integer> versions) throws IOException {
+        try (ZipInputStream archive = new ZipInputStream(Files.newInputStream(jar))) {
             for (ZipEntry entry = archive.getNextEntry(); entry != null; entry = archive.getNextEntry()) {
-                collect(parent + "/" + name, entry.getName(), archive, versions);
+                if (entry.getName().endsWith(".class")) {
+                    versions.add((int) ByteBuffer.wrap(archive.readNBytes(8)).getShort(6));
+                }
             }
-        } else if (name.endsWith(".class") && !name.startsWith("META-INF/versions/")) {
-            versions.merge(parent, (int) ByteBuffer.wrap(content.readNBytes(8)).getShort(6), Math::max);
         }
     }
 

@@ -116,7 +116,7 @@ class WindowsIT {
     void theLauncherFindsJavaAndPassesTheExitCodeOn() throws Exception {
         assertThat(wine.run("set PATH=%JAVA_HOME%\\bin;%PATH%\nset JAVA_HOME=\n" + dkron("version"))
                         .output())
-                .contains("Dkron ", "Java 17");
+                .contains("Dkron ", "Java 25");
         assertThat(wine.run("set JAVA_HOME=C:\\none\n" + dkron("version")).output())
                 .contains("no Java found");
         assertThat(wine.run(dkron("jbo")).exit()).isEqualTo(2);

@@ -218,21 +218,12 @@ final class ConsulMachines implements AutoCloseable {
         return new Answer(machine, status, response.headers(), body);
     }
 
-    /**
-     * Running calls fail, and the threads end. Up to Java 20, one of them ends only when the client is
-     * garbage-collected.
-     */
+    /** Running calls fail, and the threads end. */
     @Override
     public void close() {
         Optional<HttpClient> open = client.getAndSet(Optional.empty());
         running.forEach(call -> call.cancel(true));
-        if (open.isPresent() && open.get() instanceof AutoCloseable closeable) {
-            try {
-                closeable.close();
-            } catch (Exception e) {
-                throw new StoreException("consul " + this + ": the client did not close", e);
-            }
-        }
+        open.ifPresent(HttpClient::close);
         callbacks.shutdown();
     }
 
