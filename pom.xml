@@ -113,10 +113,10 @@
         <version.microprofile-health>4.0.2</version.microprofile-health>
         <version.nanojson>1.10</version.nanojson>
         <version.nats>2.27.0</version.nats>
-        <version.nimbus-jose-jwt>10.11.1</version.nimbus-jose-jwt>
+        <version.nimbus-jose-jwt>10.11.2</version.nimbus-jose-jwt>
         <version.openliberty>26.0.0.5</version.openliberty>
         <version.opentelemetry>1.69.1</version.opentelemetry>
-        <version.otlp>1.11.0-alpha</version.otlp>
+        <version.otlp>1.12.0-alpha</version.otlp>
         <version.picocli>4.7.7</version.picocli>
         <version.postgresql>42.7.15</version.postgresql>
         <version.protobuf>4.37.1</version.protobuf>
@@ -144,7 +144,7 @@
         <version.playwright>1.66.1</version.playwright>
         <version.postgresql-binaries>19.0.0</version.postgresql-binaries>
         <version.pubsub>1.164.0</version.pubsub>
-        <version.shedlock>6.10.0</version.shedlock>
+        <version.shedlock>7.12.0</version.shedlock>
         <version.snappy>1.1.10.13</version.snappy>
         <version.tracing-boot3>1.5.12</version.tracing-boot3>
         <version.tracing-boot4>1.8.1</version.tracing-boot4>
@@ -163,7 +163,7 @@
         <version.plugin.deploy>3.2.0</version.plugin.deploy>
         <version.plugin.ear>3.4.0</version.plugin.ear>
         <!-- 3.8 does not load on Maven 3.8, whose users need its message. -->
-        <version.plugin.enforcer>3.7.0</version.plugin.enforcer>
+        <version.plugin.enforcer>3.8.0</version.plugin.enforcer>
         <version.plugin.exec>3.8.1</version.plugin.exec>
         <version.plugin.failsafe>3.7.0</version.plugin.failsafe>
         <version.plugin.flatten>1.10.2</version.plugin.flatten>

@@ -26,7 +26,7 @@
             <!-- The application chooses the version. No BOM is imported: every build of this repository would download it. -->
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-autoconfigure</artifactId>
-            <version>${version.spring-boot3}</version>
+            <version>${version.spring-boot4}</version>
             <scope>provided</scope>
         </dependency>
         <dependency>
@@ -35,6 +35,12 @@
             <artifactId>spring-boot-actuator</artifactId>
             <version>${version.spring-boot3}</version>
             <scope>provided</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
         </dependency>
         <dependency>
             <!-- Health in Spring Boot 4. -->
@@ -53,7 +59,7 @@
             <!-- Transactions and the outbox, if the application has them. -->
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-jdbc</artifactId>
-            <version>${version.spring-boot3}</version>
+            <version>${version.spring-boot4}</version>
             <scope>provided</scope>
         </dependency>
         <dependency>
@@ -95,15 +101,14 @@
             <artifactId>awaitility</artifactId>
         </dependency>
         <dependency>
-            <groupId>org.springframework.boot</groupId>
-            <artifactId>spring-boot-starter-actuator</artifactId>
-            <version>${version.spring-boot3}</version>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>io.micrometer</groupId>
             <artifactId>micrometer-tracing-bridge-brave</artifactId>
-            <version>${version.tracing-boot3}</version>
+            <version>${version.tracing-boot4}</version>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -119,11 +124,36 @@
             <plugin>
                 <!-- The same classes are tested on both lines of Spring Boot, as applications get one jar for both. -->
                 <artifactId>maven-surefire-plugin</artifactId>
+                <configuration>
+                    <classpathDependencyExcludes>
+                        <exclude>org.springframework:*</exclude>
+                        <exclude>org.springframework.boot:*</exclude>
+                        <exclude>io.micrometer:*</exclude>
+                        <exclude>io.zipkin.brave:*</exclude>
+                        <exclude>ch.qos.logback:*</exclude>
+                    </classpathDependencyExcludes>
+                </configuration>
                 <executions>
                     <execution>
                         <id>default-test</id>
                         <configuration>
-                            <classpathDependencyExcludes>org.springframework.boot:spring-boot-health</classpathDependencyExcludes>
+                            <additionalClasspathDependencies>
+                                <dependency>
+                                    <groupId>org.springframework.boot</groupId>
+                                    <artifactId>spring-boot-starter-actuator</artifactId>
+                                    <version>${version.spring-boot3}</version>
+                                </dependency>
+                                <dependency>
+                                    <groupId>org.springframework.boot</groupId>
+                                    <artifactId>spring-boot-starter-jdbc</artifactId>
+                                    <version>${version.spring-boot3}</version>
+                                </dependency>
+                                <dependency>
+                                    <groupId>io.micrometer</groupId>
+                                    <artifactId>micrometer-tracing-bridge-brave</artifactId>
+                                    <version>${version.tracing-boot3}</version>
+                                </dependency>
+                            </additionalClasspathDependencies>
                             <systemPropertyVariables>
                                 <dkron.tests.boot>${version.spring-boot3}</dkron.tests.boot>
                             </systemPropertyVariables>
@@ -136,13 +166,6 @@
                         </goals>
                         <configuration>
                             <reportNameSuffix>boot4</reportNameSuffix>
-                            <classpathDependencyExcludes>
-                                <exclude>org.springframework:*</exclude>
-                                <exclude>org.springframework.boot:*</exclude>
-                                <exclude>io.micrometer:*</exclude>
-                                <exclude>io.zipkin.brave:*</exclude>
-                                <exclude>ch.qos.logback:*</exclude>
-                            </classpathDependencyExcludes>
                             <additionalClasspathDependencies>
                                 <dependency>
                                     <groupId>org.springframework.boot</groupId>
