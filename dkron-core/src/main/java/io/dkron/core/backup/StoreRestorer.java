@@ -210,27 +210,12 @@ public final class StoreRestorer {
 
     private void commit(Batch batch, LeaderRecord next) {
         batch.expect(keys.leader(), fenceVersion).put(keys.leader(), LeaderRecords.JSON.write(next));
-        fenceVersion = store.commit(batch).match(new CommitResult.Cases<Long>() {
-            @Override
-            public Long committed(CommitResult.Committed c) {
-                return c.version();
-            }
-
-            @Override
-            public Long refused(CommitResult.Refused r) {
-                throw new StoreException("another server took the leadership");
-            }
-
-            @Override
-            public Long failed(CommitResult.Failed f) {
-                throw new StoreException(f.reason());
-            }
-
-            @Override
-            public Long unknown(CommitResult.Unknown u) {
-                throw new StoreException(u.reason());
-            }
-        });
+        fenceVersion = switch (store.commit(batch)) {
+            case CommitResult.Committed(long version) -> version;
+            case CommitResult.Refused _ -> throw new StoreException("another server took the leadership");
+            case CommitResult.Failed(String reason) -> throw new StoreException(reason);
+            case CommitResult.Unknown(String reason) -> throw new StoreException(reason);
+        };
         fence = next;
     }
 }

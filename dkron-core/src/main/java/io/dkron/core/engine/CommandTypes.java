@@ -360,12 +360,12 @@ public final class CommandTypes {
     }
 
     private static Stream<ChangeTarget> accounts(AccountChange change) {
-        if (change instanceof AccountChange.Put put) {
-            return account(put.account().id());
-        } else if (change instanceof AccountChange.Remove remove) {
-            return account(remove.id());
-        }
-        return change instanceof AccountChange.RemoveAll ? Stream.of(ChangeTarget.ALL_ACCOUNTS) : Stream.empty();
+        return switch (change) {
+            case AccountChange.Put put -> account(put.account().id());
+            case AccountChange.Remove remove -> account(remove.id());
+            case AccountChange.RemoveAll _ -> Stream.of(ChangeTarget.ALL_ACCOUNTS);
+            case AccountChange.Used _ -> Stream.empty();
+        };
     }
 
     /** A late login must not open a session for an account that was removed or got a new password meanwhile. */

@@ -66,13 +66,14 @@ public final class RemainingWorkJson {
 
     private static void write(JsonOut json, RemainingWork work) {
         json.startObject();
-        if (work instanceof RemainingWork.Start start) {
-            json.text("do", START);
-            start(json, start);
-        } else if (work instanceof RemainingWork.Follow follow) {
-            json.text("do", FOLLOW).number("group", follow.group()).text("after", follow.after());
-        } else if (work instanceof RemainingWork.Remove remove) {
-            json.text("do", REMOVE).bool("dependents", remove.dependents());
+        switch (work) {
+            case RemainingWork.Start start -> {
+                json.text("do", START);
+                start(json, start);
+            }
+            case RemainingWork.Follow follow ->
+                json.text("do", FOLLOW).number("group", follow.group()).text("after", follow.after());
+            case RemainingWork.Remove remove -> json.text("do", REMOVE).bool("dependents", remove.dependents());
         }
         json.text("job", work.job().value()).text("uid", work.uid()).endObject();
     }

@@ -23,14 +23,15 @@ public final class OutcomeJson {
     public static byte[] write(OutcomeEntry entry) {
         return ChainRunJson.object(json -> {
             json.text("job", entry.job().value());
-            if (entry instanceof OutcomeRecord outcome) {
-                write(json, outcome);
-            } else if (entry instanceof ScheduleChange change) {
-                change.before().write(json.text("kind", "edit").time("written", change.at()));
-                seconds(json, "dates", change.missed().stream().filter(WorkUnit::isDated));
-                seconds(json, "times", change.missed().stream().filter(unit -> !unit.isDated()));
-            } else if (entry instanceof OutcomeEntry.Horizon horizon) {
-                json.text("kind", "horizon").number("through", horizon.through());
+            switch (entry) {
+                case OutcomeRecord outcome -> write(json, outcome);
+                case ScheduleChange change -> {
+                    change.before().write(json.text("kind", "edit").time("written", change.at()));
+                    seconds(json, "dates", change.missed().stream().filter(WorkUnit::isDated));
+                    seconds(json, "times", change.missed().stream().filter(unit -> !unit.isDated()));
+                }
+                case OutcomeEntry.Horizon horizon ->
+                    json.text("kind", "horizon").number("through", horizon.through());
             }
         });
     }

@@ -9,12 +9,7 @@ public sealed interface CommitResult {
      *
      * @param version the new version of all keys that the batch wrote
      */
-    record Committed(long version) implements CommitResult {
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.committed(this);
-        }
-    }
+    record Committed(long version) implements CommitResult {}
 
     /**
      * A precondition failed, so nothing was written.
@@ -26,11 +21,6 @@ public sealed interface CommitResult {
         public Refused {
             Objects.requireNonNull(key, "key");
         }
-
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.refused(this);
-        }
     }
 
     /**
@@ -41,11 +31,6 @@ public sealed interface CommitResult {
     record Failed(String reason) implements CommitResult {
         public Failed {
             Objects.requireNonNull(reason, "reason");
-        }
-
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.failed(this);
         }
     }
 
@@ -59,23 +44,5 @@ public sealed interface CommitResult {
         public Unknown {
             Objects.requireNonNull(reason, "reason");
         }
-
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.unknown(this);
-        }
     }
-
-    /** A function for each kind of result. */
-    interface Cases<R> {
-        R committed(Committed c);
-
-        R refused(Refused r);
-
-        R failed(Failed f);
-
-        R unknown(Unknown u);
-    }
-
-    <R> R match(Cases<R> cases);
 }

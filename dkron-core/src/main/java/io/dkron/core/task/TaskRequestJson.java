@@ -11,20 +11,19 @@ public final class TaskRequestJson {
     private TaskRequestJson() {}
 
     public static Map<String, Object> json(TaskRequest request) {
-        if (request instanceof TaskRequest.Add add) {
-            return Map.of("add", add.tasks().stream().map(TaskRequestJson::json).toList(), "replace", add.replace());
-        } else if (request instanceof TaskRequest.Cancel cancel) {
-            return Map.of(
-                    "cancel",
-                    cancel.key(),
-                    "state",
-                    cancel.ifState().map(TaskState::text).orElse(""));
-        } else if (request instanceof TaskRequest.Retry retry) {
-            return Map.of("retry", retry.key());
-        } else if (request instanceof TaskRequest.RunNow run) {
-            return Map.of("run", run.key());
-        }
-        return Map.of("bulk", ((TaskRequest.Bulk) request).change().text());
+        return switch (request) {
+            case TaskRequest.Add add ->
+                Map.of("add", add.tasks().stream().map(TaskRequestJson::json).toList(), "replace", add.replace());
+            case TaskRequest.Cancel cancel ->
+                Map.of(
+                        "cancel",
+                        cancel.key(),
+                        "state",
+                        cancel.ifState().map(TaskState::text).orElse(""));
+            case TaskRequest.Retry retry -> Map.of("retry", retry.key());
+            case TaskRequest.RunNow run -> Map.of("run", run.key());
+            case TaskRequest.Bulk bulk -> Map.of("bulk", bulk.change().text());
+        };
     }
 
     public static TaskRequest request(Map<String, Object> fields) {

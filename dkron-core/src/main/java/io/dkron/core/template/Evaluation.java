@@ -21,14 +21,15 @@ final class Evaluation {
     }
 
     Object value(Expression expression) {
-        if (expression instanceof Expression.Literal literal) {
-            return literal.value();
-        } else if (expression instanceof Expression.Field field) {
-            return field(field);
-        } else if (expression instanceof Expression.Method method) {
-            return method(method);
-        }
-        Expression.Call call = (Expression.Call) expression;
+        return switch (expression) {
+            case Expression.Literal literal -> literal.value();
+            case Expression.Field field -> field(field);
+            case Expression.Method method -> method(method);
+            case Expression.Call call -> call(call);
+        };
+    }
+
+    private Object call(Expression.Call call) {
         if (call.function().equals(Functions.AND) || call.function().equals(Functions.OR)) {
             return chosen(call);
         }

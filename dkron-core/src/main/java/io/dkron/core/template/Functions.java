@@ -68,14 +68,13 @@ final class Functions {
 
     /** Whether {@code if} treats the value as true: it is not false, zero or empty. */
     static boolean truth(Object value) {
-        if (value instanceof Boolean b) {
-            return b;
-        } else if (value instanceof Long n) {
-            return n != 0;
-        } else if (value instanceof Double d) {
-            return d != 0;
-        }
-        return value instanceof GoTime || !value.toString().isEmpty();
+        return switch (value) {
+            case Boolean b -> b;
+            case Long n -> n != 0;
+            case Double d -> d != 0;
+            case GoTime _ -> true;
+            default -> !value.toString().isEmpty();
+        };
     }
 
     private static boolean equal(List<Object> arguments) {

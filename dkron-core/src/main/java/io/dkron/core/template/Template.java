@@ -64,13 +64,13 @@ public final class Template {
 
     private void render(List<Node> parts, Evaluation evaluation, StringBuilder out) {
         for (Node part : parts) {
-            if (part instanceof Node.Text text) {
-                out.append(text.text());
-            } else if (part instanceof Node.Print print) {
-                insert(evaluation.value(print.expression()), out);
-            } else if (part instanceof Node.If condition) {
-                boolean met = Functions.truth(evaluation.value(condition.condition()));
-                render(met ? condition.then() : condition.otherwise(), evaluation, out);
+            switch (part) {
+                case Node.Text text -> out.append(text.text());
+                case Node.Print print -> insert(evaluation.value(print.expression()), out);
+                case Node.If condition -> {
+                    boolean met = Functions.truth(evaluation.value(condition.condition()));
+                    render(met ? condition.then() : condition.otherwise(), evaluation, out);
+                }
             }
         }
     }
@@ -132,12 +132,10 @@ public final class Template {
 
         private void add(List<Node> nodes) {
             for (Node node : nodes) {
-                if (node instanceof Node.Text text) {
-                    text(text.text());
-                } else if (node instanceof Node.Print) {
-                    out.append(quoted ? "" : "null");
-                } else if (node instanceof Node.If condition) {
-                    add(first ? condition.then() : condition.otherwise());
+                switch (node) {
+                    case Node.Text text -> text(text.text());
+                    case Node.Print _ -> out.append(quoted ? "" : "null");
+                    case Node.If condition -> add(first ? condition.then() : condition.otherwise());
                 }
             }
         }

@@ -213,28 +213,15 @@ public final class StoreCopy {
     }
 
     private long committed(Batch batch) {
-        return target.commit(batch).match(new CommitResult.Cases<>() {
-            @Override
-            public Long committed(CommitResult.Committed c) {
-                return c.version();
-            }
-
-            @Override
-            public Long refused(CommitResult.Refused r) {
-                throw new FailedException(
-                        "another process changed the target (" + r.key() + "): stop it, then copy again");
-            }
-
-            @Override
-            public Long failed(CommitResult.Failed f) {
-                throw new FailedException("the target cannot be written: " + f.reason());
-            }
-
-            @Override
-            public Long unknown(CommitResult.Unknown u) {
-                throw new FailedException("the target did not respond: " + u.reason() + "; copy again to continue");
-            }
-        });
+        return switch (target.commit(batch)) {
+            case CommitResult.Committed(long version) -> version;
+            case CommitResult.Refused(String key, long _) ->
+                throw new FailedException("another process changed the target (" + key + "): stop it, then copy again");
+            case CommitResult.Failed(String reason) ->
+                throw new FailedException("the target cannot be written: " + reason);
+            case CommitResult.Unknown(String reason) ->
+                throw new FailedException("the target did not respond: " + reason + "; copy again to continue");
+        };
     }
 
     private static Optional<LeaderRecord> leader(Store store, Keys keys) {

@@ -100,12 +100,10 @@ final class OutcomeIndex {
                 .toList();
         Map<String, OutcomeRecord> records = new HashMap<>();
         for (OutcomeEntry entry : source.archive().outcomes(job)) {
-            if (entry instanceof OutcomeRecord record) {
-                records.put(record.key(), record);
-            } else if (entry instanceof ScheduleChange change) {
-                own.changes.add(change);
-            } else if (entry instanceof OutcomeEntry.Horizon horizon) {
-                own.horizon = horizon.through();
+            switch (entry) {
+                case OutcomeRecord record -> records.put(record.key(), record);
+                case ScheduleChange change -> own.changes.add(change);
+                case OutcomeEntry.Horizon horizon -> own.horizon = horizon.through();
             }
         }
         own.changes.sort(Comparator.comparing(ScheduleChange::at));

@@ -149,15 +149,15 @@ public final class Authentication {
     }
 
     private Identification check(Credentials credentials, String address) {
-        if (credentials instanceof Credentials.Token token) {
-            return token(token.text(), token.session());
-        } else if (credentials instanceof Credentials.Password password) {
-            return AccessService.looksLikeToken(password.password())
-                    ? token(password.password(), false)
-                    : checkPassword(password, address);
-        }
-        return new Identification.Unknown(
-                credentials instanceof Credentials.None ? LOG_IN : "the Authorization header cannot be read");
+        return switch (credentials) {
+            case Credentials.Token token -> token(token.text(), token.session());
+            case Credentials.Password password ->
+                AccessService.looksLikeToken(password.password())
+                        ? token(password.password(), false)
+                        : checkPassword(password, address);
+            case Credentials.None _ -> new Identification.Unknown(LOG_IN);
+            case Credentials.Malformed _ -> new Identification.Unknown("the Authorization header cannot be read");
+        };
     }
 
     /** Whether what was shown still gives the caller exactly what it had, by accounts that can still be trusted. */

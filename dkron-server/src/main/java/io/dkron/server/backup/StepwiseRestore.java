@@ -266,31 +266,20 @@ public final class StepwiseRestore implements Iterator<List<Item>> {
     }
 
     private static String reason(Outcome outcome) {
-        if (outcome instanceof Outcome.NoLeader) {
-            return "nobody leads at present";
-        }
-        if (outcome instanceof Outcome.Unavailable unavailable) {
-            return "the store did not confirm it; it may or may not be stored: " + unavailable.reason();
-        }
-        if (outcome instanceof Outcome.CapacityExceeded exceeded) {
-            return exceeded.reason();
-        }
-        if (outcome instanceof Outcome.NeedsUpgrade) {
-            return "a server that joined meanwhile is too old for it";
-        }
-        if (outcome instanceof Outcome.Paused) {
-            return "new job submissions are paused";
-        }
-        if (outcome instanceof Outcome.Forbidden forbidden) {
-            return "refused: it needs the role " + forbidden.needed().text()
-                    + forbidden.job().map(job -> " for job " + job).orElse("");
-        }
-        if (outcome instanceof Outcome.KeyReused) {
-            return "refused: the Idempotency-Key was used for another request";
-        }
-        return outcome instanceof Outcome.TooLate
-                ? "refused: the request was delayed and might undo a newer change"
-                : "refused by the leader";
+        return switch (outcome) {
+            case Outcome.NoLeader _ -> "nobody leads at present";
+            case Outcome.Unavailable unavailable ->
+                "the store did not confirm it; it may or may not be stored: " + unavailable.reason();
+            case Outcome.CapacityExceeded exceeded -> exceeded.reason();
+            case Outcome.NeedsUpgrade _ -> "a server that joined meanwhile is too old for it";
+            case Outcome.Paused _ -> "new job submissions are paused";
+            case Outcome.Forbidden forbidden ->
+                "refused: it needs the role " + forbidden.needed().text()
+                        + forbidden.job().map(job -> " for job " + job).orElse("");
+            case Outcome.KeyReused _ -> "refused: the Idempotency-Key was used for another request";
+            case Outcome.TooLate _ -> "refused: the request was delayed and might undo a newer change";
+            default -> "refused by the leader";
+        };
     }
 
     // ------------------------------------------------------------------ steps

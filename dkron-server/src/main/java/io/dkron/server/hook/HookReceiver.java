@@ -195,18 +195,14 @@ public final class HookReceiver {
         }
         Request request = identity.map(verified::identifiedBy).orElseGet(verified::unique);
         return ask(verified, request, verified.delivery(), ((HookPayloadReader.Payload.Run) payload).params())
-                .thenCompose(outcome -> {
-                    if (outcome instanceof Outcome.Repeated) {
+                .thenCompose(outcome -> switch (outcome) {
+                    case Outcome.Repeated _ -> {
                         runs.release(verified.uid()); // or a replayed delivery could crowd out new ones
-                        return repeated(verified, request);
+                        yield repeated(verified, request);
                     }
-                    if (outcome instanceof Outcome.Delivered delivered) {
-                        return done(verified.handled(delivered.delivery()));
-                    }
-                    return done(
-                            outcome instanceof Outcome.JobNotFound || outcome instanceof Outcome.AccessRevoked
-                                    ? new Reply.Unauthorized()
-                                    : new Reply.Failed(outcome));
+                    case Outcome.Delivered delivered -> done(verified.handled(delivered.delivery()));
+                    case Outcome.JobNotFound _, Outcome.AccessRevoked _ -> done(new Reply.Unauthorized());
+                    default -> done(new Reply.Failed(outcome));
                 });
     }
 

@@ -194,14 +194,12 @@ public final class StoreWriter implements Runnable {
         try {
             while (!stopping) {
                 Work work = queue.take();
-                if (work instanceof Work.Commit commit) {
-                    perform(commit.effect());
-                } else if (work instanceof Work.Take take) {
-                    lead(take);
-                } else if (work instanceof Work.Exclusive exclusive) {
-                    perform(exclusive);
-                } else if (work instanceof Work.Depose depose) {
-                    engine.accept(now -> new Event.Deposed(now, depose.reason()));
+                switch (work) {
+                    case Work.Commit commit -> perform(commit.effect());
+                    case Work.Take take -> lead(take);
+                    case Work.Exclusive exclusive -> perform(exclusive);
+                    case Work.Depose depose -> engine.accept(now -> new Event.Deposed(now, depose.reason()));
+                    case Work.End _ -> {} // only wakes this thread
                 }
             }
         } catch (InterruptedException e) {
@@ -242,7 +240,7 @@ public final class StoreWriter implements Runnable {
         if (result instanceof CommitResult.Committed) {
             trust.acknowledged(sent);
         }
-        engine.accept(result.match(new ToEvent(effect.sequence())));
+        engine.accept(toEvent(result, effect.sequence()));
     }
 
     private void perform(Work.Exclusive work) {
@@ -330,30 +328,15 @@ public final class StoreWriter implements Runnable {
     }
 
     /** Converts the outcome of a commit into an event for the engine. */
-    private record ToEvent(long sequence) implements CommitResult.Cases<Function<Instant, Event>> {
-        @Override
-        public Function<Instant, Event> committed(CommitResult.Committed c) {
-            return now -> new Event.Committed(now, sequence, c.version());
-        }
-
-        @Override
-        public Function<Instant, Event> refused(CommitResult.Refused r) {
-            String reason = "refused: " + r.key() + " has version " + r.actual();
-            return now -> new Event.CommitLost(now, sequence, reason, Optional.of(r.key()));
-        }
-
-        @Override
-        public Function<Instant, Event> failed(CommitResult.Failed f) {
-            return lost(f.reason());
-        }
-
-        @Override
-        public Function<Instant, Event> unknown(CommitResult.Unknown u) {
-            return lost(u.reason());
-        }
-
-        private Function<Instant, Event> lost(String reason) {
-            return now -> new Event.CommitLost(now, sequence, reason);
-        }
+    private static Function<Instant, Event> toEvent(CommitResult result, long sequence) {
+        return switch (result) {
+            case CommitResult.Committed(long version) -> now -> new Event.Committed(now, sequence, version);
+            case CommitResult.Refused(String key, long actual) -> {
+                String reason = "refused: " + key + " has version " + actual;
+                yield now -> new Event.CommitLost(now, sequence, reason, Optional.of(key));
+            }
+            case CommitResult.Failed(String reason) -> now -> new Event.CommitLost(now, sequence, reason);
+            case CommitResult.Unknown(String reason) -> now -> new Event.CommitLost(now, sequence, reason);
+        };
     }
 }

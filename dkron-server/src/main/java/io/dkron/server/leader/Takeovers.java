@@ -117,34 +117,35 @@ public final class Takeovers implements StoreWriter.Taking {
         Claim claim = claim();
         Takeover.Result result =
                 TakeoverAttempt.run(store, layout, accepted ? claim.accept() : claim, election::nonce, clock.instant());
-        if (result instanceof Takeover.Result.Taken taken) {
-            led = true;
-            accepted = false;
-            refused = Optional.empty();
-            othersLed = false;
-            Takeover takeover = taken.takeover();
-            lead = Optional.of(takeover.record());
-            successes.write(
-                    "takeover",
-                    omitted -> LOG.log(
-                            Level.INFO,
-                            "leadership taken node={0} term={1} jobs={2} unfinished={3} zone={4}",
-                            node,
-                            Long.toString(takeover.record().term()),
-                            Integer.toString(takeover.jobs().size()),
-                            Integer.toString(takeover.executions().size()),
-                            ZoneId.systemDefault()));
-            return now -> new Event.Elected(now, takeover);
-        }
-        if (result instanceof Takeover.Result.RolledBack back) {
-            refused = Optional.of(back.reason());
-            return now -> new Event.RolledBack(now, back);
-        }
-        if (result instanceof Takeover.Result.Contended contended) {
-            throw new StoreWriter.OvertakenException("another node took the leadership at the same time"
-                    + contended.by().map(by -> ": " + by.node()).orElse(""));
-        }
-        throw new StoreException(((Takeover.Result.Failed) result).reason());
+        return switch (result) {
+            case Takeover.Result.Taken taken -> {
+                led = true;
+                accepted = false;
+                refused = Optional.empty();
+                othersLed = false;
+                Takeover takeover = taken.takeover();
+                lead = Optional.of(takeover.record());
+                successes.write(
+                        "takeover",
+                        omitted -> LOG.log(
+                                Level.INFO,
+                                "leadership taken node={0} term={1} jobs={2} unfinished={3} zone={4}",
+                                node,
+                                Long.toString(takeover.record().term()),
+                                Integer.toString(takeover.jobs().size()),
+                                Integer.toString(takeover.executions().size()),
+                                ZoneId.systemDefault()));
+                yield now -> new Event.Elected(now, takeover);
+            }
+            case Takeover.Result.RolledBack back -> {
+                refused = Optional.of(back.reason());
+                yield now -> new Event.RolledBack(now, back);
+            }
+            case Takeover.Result.Contended contended ->
+                throw new StoreWriter.OvertakenException("another node took the leadership at the same time"
+                        + contended.by().map(by -> ": " + by.node()).orElse(""));
+            case Takeover.Result.Failed(String reason) -> throw new StoreException(reason);
+        };
     }
 
     /**

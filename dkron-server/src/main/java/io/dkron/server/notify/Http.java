@@ -80,18 +80,18 @@ final class Http implements AutoCloseable {
                 + (proxies.cover(address) ? " through the proxy of this node" : "");
         String detail =
                 fault.getMessage() == null ? fault.getClass().getSimpleName() : redactor.apply(fault.getMessage());
-        if (fault instanceof UnknownHostException) {
-            return "no such host: " + place;
-        } else if (fault instanceof ConnectException) {
-            return "connection to " + place + " refused";
-        } else if (fault instanceof SSLException) {
-            boolean unknownAuthority = detail.contains("PKIX path building failed");
-            return "TLS with " + place + " failed: "
-                    + (unknownAuthority
-                            ? "the certificate is not trusted; put its authority into outbound-ca-file"
-                            : detail);
-        }
-        return "connection to " + place + " broke: " + detail;
+        return switch (fault) {
+            case UnknownHostException _ -> "no such host: " + place;
+            case ConnectException _ -> "connection to " + place + " refused";
+            case SSLException _ -> {
+                boolean unknownAuthority = detail.contains("PKIX path building failed");
+                yield "TLS with " + place + " failed: "
+                        + (unknownAuthority
+                                ? "the certificate is not trusted; put its authority into outbound-ca-file"
+                                : detail);
+            }
+            default -> "connection to " + place + " broke: " + detail;
+        };
     }
 
     @Override

@@ -284,14 +284,12 @@ public final class OidcLogin {
 
     private Result failed(Throwable fault) {
         Throwable cause = fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
-        if (cause instanceof ProviderClient.RefusedException) {
-            return new Refused("was not issued: " + cause.getMessage());
-        } else if (cause instanceof ProviderClient.BusyException) {
-            return new Unavailable(name() + " is busy; try again later");
-        }
-        return new Unavailable(
-                cause instanceof ProviderClient.UnusableException
-                        ? name() + " gives no usable answer; the log of this server says more"
-                        : name() + " does not answer");
+        return switch (cause) {
+            case ProviderClient.RefusedException _ -> new Refused("was not issued: " + cause.getMessage());
+            case ProviderClient.BusyException _ -> new Unavailable(name() + " is busy; try again later");
+            case ProviderClient.UnusableException _ ->
+                new Unavailable(name() + " gives no usable answer; the log of this server says more");
+            case null, default -> new Unavailable(name() + " does not answer");
+        };
     }
 }

@@ -22,32 +22,28 @@ final class AccountMessages {
 
     static ForwardChangeAccess of(List<AccountChange> changes) {
         ForwardChangeAccess.Builder message = ForwardChangeAccess.newBuilder();
-        changes.forEach(change -> {
-            if (change instanceof AccountChange.Used used) {
-                message.addUses(ForwardTokenUse.newBuilder()
-                        .setToken(used.token())
-                        .setSecret(used.secret())
-                        .setHourSeconds(used.hour().getEpochSecond()));
-            } else {
-                message.addChanges(of(change));
+        for (AccountChange change : changes) {
+            switch (change) {
+                case AccountChange.Put put -> message.addChanges(of(put));
+                case AccountChange.Remove remove -> message.addChangesBuilder().setRemove(id(remove.id()));
+                case AccountChange.RemoveAll _ -> message.addChangesBuilder().setRemoveAll(true);
+                case AccountChange.Used used ->
+                    message.addUses(ForwardTokenUse.newBuilder()
+                            .setToken(used.token())
+                            .setSecret(used.secret())
+                            .setHourSeconds(used.hour().getEpochSecond()));
             }
-        });
+        }
         return message.build();
     }
 
-    private static ForwardAccountChange of(AccountChange change) {
+    private static ForwardAccountChange of(AccountChange.Put put) {
         ForwardAccountChange.Builder message = ForwardAccountChange.newBuilder();
-        if (change instanceof AccountChange.Put put) {
-            put.exists().ifPresent(message::setExists);
-            message.setKeepGrants(put.kept().contains(Part.GRANTS))
-                    .setKeepSecret(put.kept().contains(Part.SECRET));
-            put.basedOn().forEach(grant -> message.addBasedOn(grant.toString()));
-            message.setPut(ByteString.copyFrom(AccountRecords.JSON.write(put.account())));
-        } else if (change instanceof AccountChange.Remove remove) {
-            message.setRemove(id(remove.id()));
-        } else {
-            message.setRemoveAll(true);
-        }
+        put.exists().ifPresent(message::setExists);
+        message.setKeepGrants(put.kept().contains(Part.GRANTS))
+                .setKeepSecret(put.kept().contains(Part.SECRET));
+        put.basedOn().forEach(grant -> message.addBasedOn(grant.toString()));
+        message.setPut(ByteString.copyFrom(AccountRecords.JSON.write(put.account())));
         return message.build();
     }
 

@@ -66,103 +66,96 @@ final class AnswerMessages {
     }
 
     private static void done(Outcome outcome, ForwardAnswer.Builder message) {
-        if (outcome instanceof Outcome.Saved o) {
-            ForwardSaved.Builder saved = ForwardSaved.newBuilder()
-                    .setJob(RequestMessages.job(o.job()))
-                    .setCreated(o.created());
-            o.group().ifPresent(saved::setGroup);
-            message.setSaved(saved);
-        } else if (outcome instanceof Outcome.Checked o) {
-            message.setChecked(ForwardChecked.newBuilder()
-                    .setJob(RequestMessages.job(o.job()))
-                    .setCreates(o.creates()));
-        } else if (outcome instanceof Outcome.Deleted o) {
-            message.setDeleted(ForwardDeleted.newBuilder()
-                    .setJob(RequestMessages.job(o.job()))
-                    .addAllDependents(
-                            o.dependents().stream().map(JobName::value).toList())
-                    .addAllOthers(o.others().stream().map(JobName::value).toList()));
-        } else if (outcome instanceof Outcome.RunStarted o) {
-            message.setRunStarted(ForwardRunStarted.newBuilder()
-                    .setJob(RequestMessages.job(o.job()))
-                    .setGroup(o.group()));
-        } else if (outcome instanceof Outcome.ExecutionsDeleted o) {
-            message.setExecutionsDeleted(RequestMessages.job(o.job()));
-        } else if (outcome instanceof Outcome.Restored o) {
-            message.setRestored(ForwardRestored.newBuilder()
-                    .addAllItems(o.items().stream().map(AnswerMessages::item).toList()));
-        } else if (outcome instanceof Outcome.PauseSet o) {
-            message.setPauseSet(o.paused());
-        } else if (outcome instanceof Outcome.AccessChanged) {
-            message.setAccessChanged(true);
-        } else if (outcome instanceof Outcome.Done) {
-            message.setNoted(true);
-        } else if (outcome instanceof Outcome.RollbackAccepted o) {
-            message.setRollbackAccepted(o.term());
-        } else if (outcome instanceof Outcome.Cancelling o) {
-            message.setCancelling(ForwardCancelling.newBuilder()
-                    .setJob(RequestMessages.job(o.job()))
-                    .setDequeued(o.dequeued())
-                    .addAllExecutions(o.executions().stream()
-                            .map(AnswerMessages::execution)
-                            .toList()));
-        } else if (outcome instanceof Outcome.Repeated o) {
-            ForwardRepeated.Builder repeated = ForwardRepeated.newBuilder().setBefore(record(o.before()));
-            o.job().ifPresent(job -> repeated.setJob(RequestMessages.job(job)));
-            message.setRepeated(repeated);
-        } else {
-            throw new IllegalArgumentException("no codec in GenericOutcomes for " + outcome.getClass());
+        switch (outcome) {
+            case Outcome.Saved o -> {
+                ForwardSaved.Builder saved = ForwardSaved.newBuilder()
+                        .setJob(RequestMessages.job(o.job()))
+                        .setCreated(o.created());
+                o.group().ifPresent(saved::setGroup);
+                message.setSaved(saved);
+            }
+            case Outcome.Checked o ->
+                message.setChecked(ForwardChecked.newBuilder()
+                        .setJob(RequestMessages.job(o.job()))
+                        .setCreates(o.creates()));
+            case Outcome.Deleted o ->
+                message.setDeleted(ForwardDeleted.newBuilder()
+                        .setJob(RequestMessages.job(o.job()))
+                        .addAllDependents(
+                                o.dependents().stream().map(JobName::value).toList())
+                        .addAllOthers(o.others().stream().map(JobName::value).toList()));
+            case Outcome.RunStarted o ->
+                message.setRunStarted(ForwardRunStarted.newBuilder()
+                        .setJob(RequestMessages.job(o.job()))
+                        .setGroup(o.group()));
+            case Outcome.ExecutionsDeleted o -> message.setExecutionsDeleted(RequestMessages.job(o.job()));
+            case Outcome.Restored o ->
+                message.setRestored(ForwardRestored.newBuilder()
+                        .addAllItems(
+                                o.items().stream().map(AnswerMessages::item).toList()));
+            case Outcome.PauseSet o -> message.setPauseSet(o.paused());
+            case Outcome.AccessChanged _ -> message.setAccessChanged(true);
+            case Outcome.Done _ -> message.setNoted(true);
+            case Outcome.RollbackAccepted o -> message.setRollbackAccepted(o.term());
+            case Outcome.Cancelling o ->
+                message.setCancelling(ForwardCancelling.newBuilder()
+                        .setJob(RequestMessages.job(o.job()))
+                        .setDequeued(o.dequeued())
+                        .addAllExecutions(o.executions().stream()
+                                .map(AnswerMessages::execution)
+                                .toList()));
+            case Outcome.Repeated o -> {
+                ForwardRepeated.Builder repeated = ForwardRepeated.newBuilder().setBefore(record(o.before()));
+                o.job().ifPresent(job -> repeated.setJob(RequestMessages.job(job)));
+                message.setRepeated(repeated);
+            }
+            default -> throw new IllegalArgumentException("no codec in GenericOutcomes for " + outcome.getClass());
         }
     }
 
     private static void refused(Outcome outcome, ForwardAnswer.Builder message) {
-        if (outcome instanceof Outcome.KeyReused o) {
-            message.setKeyReused(record(o.before()));
-        } else if (outcome instanceof Outcome.Invalid o) {
-            message.setInvalid(ForwardProblems.newBuilder()
-                    .addAllProblems(
-                            o.problems().stream().map(RequestMessages::problem).toList()));
-        } else if (outcome instanceof Outcome.CapacityExceeded o) {
-            message.setNoRoom(o.reason())
-                    .setInvalid(ForwardProblems.newBuilder()
-                            .addProblems(RequestMessages.problem(new Problem("", o.reason()))));
-        } else if (outcome instanceof Outcome.JobNotFound o) {
-            message.setJobNotFound(o.job().value());
-        } else if (outcome instanceof Outcome.ExecutionNotFound o) {
-            message.setExecutionNotFound(o.job().value());
-        } else if (outcome instanceof Outcome.ParentNotFound o) {
-            message.setParentNotFound(o.parent().value());
-        } else if (outcome instanceof Outcome.HasDependents o) {
-            message.setHasDependents(ForwardDependents.newBuilder()
-                    .setJob(o.job().value())
-                    .addAllDependents(
-                            o.dependents().stream().map(JobName::value).toList()));
-        } else if (outcome instanceof Outcome.RevisionMismatch o) {
-            ForwardMismatch.Builder mismatch = ForwardMismatch.newBuilder();
-            o.job().ifPresent(job -> mismatch.setJob(RequestMessages.job(job)));
-            message.setRevisionMismatch(mismatch);
-        } else if (outcome instanceof Outcome.JobDisabled o) {
-            message.setJobDisabled(o.job().value());
-        } else if (outcome instanceof Outcome.NoTarget o) {
-            message.setNoTarget(o.job().value());
-        } else if (outcome instanceof Outcome.NotRunning o) {
-            message.setNotRunning(o.job().value());
-        } else if (outcome instanceof Outcome.Paused) {
-            message.setSubmissionsPaused(true);
-        } else if (outcome instanceof Outcome.AccessRefused o) {
-            message.setAccessRefused(o.reason());
-        } else if (outcome instanceof Outcome.Forbidden o) {
-            ForwardForbidden.Builder forbidden =
-                    ForwardForbidden.newBuilder().setRole(o.needed().text());
-            o.job().ifPresent(job -> forbidden.setJob(job.value()));
-            message.setForbidden(forbidden);
-        } else if (outcome instanceof Outcome.NotRolledBack) {
-            message.setNotRolledBack(true);
-        } else if (outcome instanceof Outcome.Unavailable o) {
-            message.setUnavailable(
-                    ForwardUnavailable.newBuilder().setId(o.requestId()).setReason(o.reason()));
-        } else {
-            throw new IllegalArgumentException("no codec in GenericOutcomes for " + outcome.getClass());
+        switch (outcome) {
+            case Outcome.KeyReused o -> message.setKeyReused(record(o.before()));
+            case Outcome.Invalid o ->
+                message.setInvalid(ForwardProblems.newBuilder()
+                        .addAllProblems(o.problems().stream()
+                                .map(RequestMessages::problem)
+                                .toList()));
+            case Outcome.CapacityExceeded o ->
+                message.setNoRoom(o.reason())
+                        .setInvalid(ForwardProblems.newBuilder()
+                                .addProblems(RequestMessages.problem(new Problem("", o.reason()))));
+            case Outcome.JobNotFound o -> message.setJobNotFound(o.job().value());
+            case Outcome.ExecutionNotFound o ->
+                message.setExecutionNotFound(o.job().value());
+            case Outcome.ParentNotFound o ->
+                message.setParentNotFound(o.parent().value());
+            case Outcome.HasDependents o ->
+                message.setHasDependents(ForwardDependents.newBuilder()
+                        .setJob(o.job().value())
+                        .addAllDependents(
+                                o.dependents().stream().map(JobName::value).toList()));
+            case Outcome.RevisionMismatch o -> {
+                ForwardMismatch.Builder mismatch = ForwardMismatch.newBuilder();
+                o.job().ifPresent(job -> mismatch.setJob(RequestMessages.job(job)));
+                message.setRevisionMismatch(mismatch);
+            }
+            case Outcome.JobDisabled o -> message.setJobDisabled(o.job().value());
+            case Outcome.NoTarget o -> message.setNoTarget(o.job().value());
+            case Outcome.NotRunning o -> message.setNotRunning(o.job().value());
+            case Outcome.Paused _ -> message.setSubmissionsPaused(true);
+            case Outcome.AccessRefused o -> message.setAccessRefused(o.reason());
+            case Outcome.Forbidden o -> {
+                ForwardForbidden.Builder forbidden =
+                        ForwardForbidden.newBuilder().setRole(o.needed().text());
+                o.job().ifPresent(job -> forbidden.setJob(job.value()));
+                message.setForbidden(forbidden);
+            }
+            case Outcome.NotRolledBack _ -> message.setNotRolledBack(true);
+            case Outcome.Unavailable o ->
+                message.setUnavailable(
+                        ForwardUnavailable.newBuilder().setId(o.requestId()).setReason(o.reason()));
+            default -> throw new IllegalArgumentException("no codec in GenericOutcomes for " + outcome.getClass());
         }
     }
 

@@ -65,14 +65,13 @@ public final class DirectRoute implements LeaderRoute {
     }
 
     private static Outcome outcome(Request request, Tried tried) {
-        if (tried instanceof Tried.Answered answered) {
-            return answered.outcome();
-        } else if (tried instanceof Tried.Lost lost) {
-            return unknown(request.id(), lost.reason());
-        }
-        return tried instanceof Tried.Unsupported
-                ? new Outcome.NeedsUpgrade("The leader has an older version that does not support workers.")
-                : NO_LEADER;
+        return switch (tried) {
+            case Tried.Answered answered -> answered.outcome();
+            case Tried.Lost lost -> unknown(request.id(), lost.reason());
+            case Tried.Unsupported _ ->
+                new Outcome.NeedsUpgrade("The leader has an older version that does not support workers.");
+            case Tried.NotDone _ -> NO_LEADER;
+        };
     }
 
     private static Outcome unknown(String id, String reason) {

@@ -88,78 +88,80 @@ final class RequestMessages {
                 .setShortKey(asked.request().shortKey());
         asked.request().origin().ifPresent(origin -> message.setOrigin(origin(origin)));
         asked.request().verified().map(VerifiedAccessMessages::of).ifPresent(message::setVerified);
-        if (asked instanceof Event.Save e) {
-            message.setSave(save(e));
-        } else if (asked instanceof Event.Delete e) {
-            message.setDelete(ForwardDelete.newBuilder()
-                    .setJob(e.job().value())
-                    .setCondition(condition(e.condition()))
-                    .setCascade(e.cascade()));
-        } else if (asked instanceof Event.Toggle e) {
-            ForwardToggle.Builder toggle =
-                    ForwardToggle.newBuilder().setJob(e.job().value()).setCondition(condition(e.condition()));
-            e.disabled().ifPresent(toggle::setDisabled);
-            message.setToggle(toggle);
-        } else if (asked instanceof Event.Run e) {
-            ForwardRun.Builder run = message.getRunBuilder()
-                    .setJob(e.job().value())
-                    .setEvenDisabled(e.evenDisabled())
-                    .setInTurn(e.inTurn())
-                    .setForce(e.force());
-            if (!e.condition().equals(Condition.NONE)) {
-                run.setCondition(condition(e.condition()));
+        switch (asked) {
+            case Event.Save e -> message.setSave(save(e));
+            case Event.Delete e ->
+                message.setDelete(ForwardDelete.newBuilder()
+                        .setJob(e.job().value())
+                        .setCondition(condition(e.condition()))
+                        .setCascade(e.cascade()));
+            case Event.Toggle e -> {
+                ForwardToggle.Builder toggle =
+                        ForwardToggle.newBuilder().setJob(e.job().value()).setCondition(condition(e.condition()));
+                e.disabled().ifPresent(toggle::setDisabled);
+                message.setToggle(toggle);
             }
-            if (!e.input().isNone()) {
-                run.setInput(ByteString.copyFrom(RunInputJson.write(e.input())));
+            case Event.Run e -> {
+                ForwardRun.Builder run = message.getRunBuilder()
+                        .setJob(e.job().value())
+                        .setEvenDisabled(e.evenDisabled())
+                        .setInTurn(e.inTurn())
+                        .setForce(e.force());
+                if (!e.condition().equals(Condition.NONE)) {
+                    run.setCondition(condition(e.condition()));
+                }
+                if (!e.input().isNone()) {
+                    run.setInput(ByteString.copyFrom(RunInputJson.write(e.input())));
+                }
             }
-        } else if (asked instanceof Event.DeleteExecutions e) {
-            message.setDeleteExecutions(
-                    ForwardDeleteExecutions.newBuilder().setJob(e.job().value()));
-        } else if (asked instanceof Event.Restore e) {
-            ForwardRestore.Builder restore = ForwardRestore.newBuilder().setDryRun(e.dryRun());
-            e.jobs().forEach(job -> restore.addJobs(job(job)));
-            message.setRestore(restore);
-        } else if (asked instanceof Event.Pause e) {
-            message.setPause(ForwardPause.newBuilder().setPaused(e.paused()));
-        } else if (asked instanceof Event.CancelExecutions e) {
-            ForwardCancel.Builder cancel = ForwardCancel.newBuilder()
-                    .setJob(e.job().value())
-                    .setSettle(e.settle())
-                    .setQueued(e.queued());
-            e.id().ifPresent(id -> cancel.setExecution(id.toString()));
-            message.setCancel(cancel);
-        } else if (asked instanceof Event.ChangeAccess e) {
-            message.setChangeAccess(AccountMessages.of(e.changes()));
-        } else if (asked instanceof Event.ChangeRecord e
-                && e.change().kind() == StoredKinds.SECRETS
-                && !e.change().ifAbsent()) {
-            ForwardChangeSecret.Builder secret =
-                    message.getChangeSecretBuilder().setName(e.change().name());
-            e.change().bytes().map(ByteString::copyFrom).ifPresent(secret::setPut);
-            e.change().ifVersion().ifPresent(secret::setReplaces);
-        } else if (asked instanceof Event.ChangeRecord e && e.change().kind() == StoredKinds.CALENDARS) {
-            ForwardChangeCalendar.Builder calendar =
-                    message.getChangeCalendarBuilder().setName(e.change().name());
-            e.change().bytes().map(ByteString::copyFrom).ifPresent(calendar::setPut);
-            ForwardCondition.Builder condition =
-                    calendar.getConditionBuilder().setAbsent(e.change().ifAbsent());
-            e.change().ifVersion().map(Long::valueOf).ifPresent(condition::setRevision);
-        } else if (asked instanceof Event.AcknowledgeAlert e) {
-            message.getAcknowledgeAlertBuilder()
-                    .setJob(e.job().value())
-                    .setKind(e.kind().text())
-                    .setBy(e.seen().by())
-                    .setNote(e.seen().note())
-                    .setUntil(e.seen().until().map(Rfc3339::format).orElse(""));
-        } else if (asked instanceof Event.Note e) {
-            message.setNote(ForwardNote.newBuilder()
-                    .setKind(e.what().kind())
-                    .setName(e.what().name())
-                    .setAction(e.action()));
-        } else if (asked instanceof Event.AcceptRollback) {
-            message.setAcceptRollback(ForwardAcceptRollback.getDefaultInstance());
-        } else {
-            message.setGeneric(generic(CommandTypes.of(asked), asked));
+            case Event.DeleteExecutions e ->
+                message.setDeleteExecutions(
+                        ForwardDeleteExecutions.newBuilder().setJob(e.job().value()));
+            case Event.Restore e -> {
+                ForwardRestore.Builder restore = ForwardRestore.newBuilder().setDryRun(e.dryRun());
+                e.jobs().forEach(job -> restore.addJobs(job(job)));
+                message.setRestore(restore);
+            }
+            case Event.Pause e -> message.setPause(ForwardPause.newBuilder().setPaused(e.paused()));
+            case Event.CancelExecutions e -> {
+                ForwardCancel.Builder cancel = ForwardCancel.newBuilder()
+                        .setJob(e.job().value())
+                        .setSettle(e.settle())
+                        .setQueued(e.queued());
+                e.id().ifPresent(id -> cancel.setExecution(id.toString()));
+                message.setCancel(cancel);
+            }
+            case Event.ChangeAccess e -> message.setChangeAccess(AccountMessages.of(e.changes()));
+            case Event.ChangeRecord e
+            when e.change().kind() == StoredKinds.SECRETS && !e.change().ifAbsent() -> {
+                ForwardChangeSecret.Builder secret =
+                        message.getChangeSecretBuilder().setName(e.change().name());
+                e.change().bytes().map(ByteString::copyFrom).ifPresent(secret::setPut);
+                e.change().ifVersion().ifPresent(secret::setReplaces);
+            }
+            case Event.ChangeRecord e
+            when e.change().kind() == StoredKinds.CALENDARS -> {
+                ForwardChangeCalendar.Builder calendar =
+                        message.getChangeCalendarBuilder().setName(e.change().name());
+                e.change().bytes().map(ByteString::copyFrom).ifPresent(calendar::setPut);
+                ForwardCondition.Builder condition =
+                        calendar.getConditionBuilder().setAbsent(e.change().ifAbsent());
+                e.change().ifVersion().map(Long::valueOf).ifPresent(condition::setRevision);
+            }
+            case Event.AcknowledgeAlert e ->
+                message.getAcknowledgeAlertBuilder()
+                        .setJob(e.job().value())
+                        .setKind(e.kind().text())
+                        .setBy(e.seen().by())
+                        .setNote(e.seen().note())
+                        .setUntil(e.seen().until().map(Rfc3339::format).orElse(""));
+            case Event.Note e ->
+                message.setNote(ForwardNote.newBuilder()
+                        .setKind(e.what().kind())
+                        .setName(e.what().name())
+                        .setAction(e.action()));
+            case Event.AcceptRollback _ -> message.setAcceptRollback(ForwardAcceptRollback.getDefaultInstance());
+            default -> message.setGeneric(generic(CommandTypes.of(asked), asked));
         }
         return message.build();
     }

@@ -14,18 +14,19 @@ public final class VerifiedAccessMessages {
 
     public static ForwardVerifiedAccess of(VerifiedAccess access) {
         ForwardVerifiedAccess.Builder message = ForwardVerifiedAccess.newBuilder();
-        if (access instanceof VerifiedAccess.ByAccount account) {
-            message.setAccount(ForwardVerifiedAccount.newBuilder()
-                    .setId(AccountMessages.id(account.id()))
-                    .setSecret(account.secret())
-                    .addAllGrants(account.grants().stream().map(Grant::toString).toList()));
-        } else if (access instanceof VerifiedAccess.BySecret secret) {
-            message.setSecret(ForwardVerifiedSecret.newBuilder()
-                    .setName(secret.name())
-                    .setChangedSeconds(secret.changed().getEpochSecond())
-                    .setChangedNanos(secret.changed().getNano()));
-        } else {
-            message.setAnonymous(true);
+        switch (access) {
+            case VerifiedAccess.ByAccount account ->
+                message.setAccount(ForwardVerifiedAccount.newBuilder()
+                        .setId(AccountMessages.id(account.id()))
+                        .setSecret(account.secret())
+                        .addAllGrants(
+                                account.grants().stream().map(Grant::toString).toList()));
+            case VerifiedAccess.BySecret secret ->
+                message.setSecret(ForwardVerifiedSecret.newBuilder()
+                        .setName(secret.name())
+                        .setChangedSeconds(secret.changed().getEpochSecond())
+                        .setChangedNanos(secret.changed().getNano()));
+            case VerifiedAccess.Anonymous _ -> message.setAnonymous(true);
         }
         return message.build();
     }

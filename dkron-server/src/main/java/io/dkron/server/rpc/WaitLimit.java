@@ -24,16 +24,16 @@ final class WaitLimit {
 
     /** As how many requests this one counts while it waits. */
     static int weight(Event.Command asked) {
-        long bytes = 0;
-        if (asked instanceof Event.Save save) {
-            bytes = Footprint.of(save.definition());
-        } else if (asked instanceof Event.Restore restore) {
-            bytes = restore.jobs().stream()
-                    .mapToLong(job -> Footprint.of(job.definition()))
-                    .sum();
-        } else if (asked instanceof Event.ChangeRecord record) {
-            bytes = record.change().bytes().map(value -> value.length).orElse(0);
-        }
+        long bytes = switch (asked) {
+            case Event.Save save -> Footprint.of(save.definition());
+            case Event.Restore restore ->
+                restore.jobs().stream()
+                        .mapToLong(job -> Footprint.of(job.definition()))
+                        .sum();
+            case Event.ChangeRecord record ->
+                record.change().bytes().map(value -> value.length).orElse(0);
+            default -> 0;
+        };
         return (int) Math.min(MAX_WAITING, 1 + bytes / BYTES_EACH);
     }
 

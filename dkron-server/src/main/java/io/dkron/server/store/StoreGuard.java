@@ -165,27 +165,11 @@ public final class StoreGuard implements Store {
     }
 
     private static Optional<String> failure(CommitResult result) {
-        return result.match(new CommitResult.Cases<Optional<String>>() {
-            @Override
-            public Optional<String> committed(CommitResult.Committed c) {
-                return Optional.empty();
-            }
-
-            @Override
-            public Optional<String> refused(CommitResult.Refused r) {
-                return Optional.empty();
-            }
-
-            @Override
-            public Optional<String> failed(CommitResult.Failed f) {
-                return Optional.of(f.reason());
-            }
-
-            @Override
-            public Optional<String> unknown(CommitResult.Unknown u) {
-                return Optional.of(u.reason());
-            }
-        });
+        return switch (result) {
+            case CommitResult.Committed _, CommitResult.Refused _ -> Optional.empty();
+            case CommitResult.Failed(String reason) -> Optional.of(reason);
+            case CommitResult.Unknown(String reason) -> Optional.of(reason);
+        };
     }
 
     /** The reason not to call the store now. After the pause it is empty for one caller, which tries again. */

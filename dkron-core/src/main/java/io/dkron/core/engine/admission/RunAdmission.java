@@ -136,33 +136,35 @@ public final class RunAdmission {
         if (queue.of(entry.name()).isPresent() && queue.find(run.id()).isPresent()) {
             return new AdmissionResult.Queued(run.id());
         }
-        AdmissionDecision verdict = rule.decide(entry, run, lane, kind, now);
-        if (verdict instanceof AdmissionDecision.Wait wait) {
-            pending.add(run);
-            jobs.schedule(entry.name(), Optional.of(wait.until()));
-            return new AdmissionResult.Queued(run.id());
-        }
-        if (verdict instanceof AdmissionDecision.Enqueue enqueue) {
-            if (enqueue.needsFeature() || lane == Lane.RERUN) {
-                feature.use();
+        return switch (rule.decide(entry, run, lane, kind, now)) {
+            case AdmissionDecision.Wait wait -> {
+                pending.add(run);
+                jobs.schedule(entry.name(), Optional.of(wait.until()));
+                yield new AdmissionResult.Queued(run.id());
             }
-            if (run.trigger() == Trigger.DEPENDENT && lane == Lane.IN_TURN) {
-                // Waiting counts for start_within.
-                boolean variant = new VariantRule(jobs).isVariant(entry, run.trigger(), run.input());
-                new RunWatch(jobs, writes).followerDue(entry, run.input(), variant, now);
+            case AdmissionDecision.Enqueue enqueue -> {
+                if (enqueue.needsFeature() || lane == Lane.RERUN) {
+                    feature.use();
+                }
+                if (run.trigger() == Trigger.DEPENDENT && lane == Lane.IN_TURN) {
+                    // Waiting counts for start_within.
+                    boolean variant = new VariantRule(jobs).isVariant(entry, run.trigger(), run.input());
+                    new RunWatch(jobs, writes).followerDue(entry, run.input(), variant, now);
+                }
+                dispatcher.add(entry, queue.draft(entry, run, lane, now).withAwaitsNode(enqueue.awaitsNode()));
+                lifecycle.queued(run);
+                yield new AdmissionResult.Queued(run.id());
             }
-            dispatcher.add(entry, queue.draft(entry, run, lane, now).withAwaitsNode(enqueue.awaitsNode()));
-            lifecycle.queued(run);
-            return new AdmissionResult.Queued(run.id());
-        }
-        if (verdict instanceof AdmissionDecision.Drop drop) {
-            if (!kind.isRefusable()) {
-                drop(entry, run, drop.reason(), now);
+            case AdmissionDecision.Drop drop -> {
+                if (!kind.isRefusable()) {
+                    drop(entry, run, drop.reason(), now);
+                }
+                yield new AdmissionResult.Skipped(drop.reason());
             }
-            return new AdmissionResult.Skipped(drop.reason());
-        }
-        // after a timeout, as a failure for want of nodes
-        return new AdmissionResult.Started(dispatcher.startAtOnce(entry, run, queue.rank(entry, run, lane, now), now));
+            // after a timeout, as a failure for want of nodes
+            case AdmissionDecision.Start _, AdmissionDecision.TimedOut _ ->
+                new AdmissionResult.Started(dispatcher.startAtOnce(entry, run, queue.rank(entry, run, lane, now), now));
+        };
     }
 
     /** Followers, backfills and reruns of recorded work bring their unit. */

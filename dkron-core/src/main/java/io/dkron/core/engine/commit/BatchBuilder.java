@@ -185,16 +185,18 @@ final class BatchBuilder {
     }
 
     private byte[] encode(UnitOfWork.Write write) {
-        if (write instanceof UnitOfWork.PutJob put) {
-            Codec<Job> codec = put.packed() ? layout.packedJobs() : layout.jobs();
-            return WorkOwner.of(put.job().name()).call(() -> codec.write(put.job()));
-        } else if (write instanceof UnitOfWork.PutExecution put) {
-            return WorkOwner.of(put.execution().job())
-                    .call(() -> layout.executions().write(put.execution()));
-        } else if (write instanceof UnitOfWork.PutLazily put) {
-            return put.bytes().get();
-        }
-        return write instanceof UnitOfWork.PutBytes put ? put.bytes() : new byte[0];
+        return switch (write) {
+            case UnitOfWork.PutJob put -> {
+                Codec<Job> codec = put.packed() ? layout.packedJobs() : layout.jobs();
+                yield WorkOwner.of(put.job().name()).call(() -> codec.write(put.job()));
+            }
+            case UnitOfWork.PutExecution put ->
+                WorkOwner.of(put.execution().job())
+                        .call(() -> layout.executions().write(put.execution()));
+            case UnitOfWork.PutLazily put -> put.bytes().get();
+            case UnitOfWork.PutBytes put -> put.bytes();
+            case UnitOfWork.DeleteJob _, UnitOfWork.Delete _, UnitOfWork.Guard _ -> new byte[0];
+        };
     }
 
     Map<String, UnitOfWork.Write> writes() {

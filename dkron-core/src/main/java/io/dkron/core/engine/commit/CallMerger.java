@@ -27,14 +27,14 @@ final class CallMerger {
         Map<String, List<RunKey>> acks = new LinkedHashMap<>();
         List<Effect> rest = new ArrayList<>();
         for (Effect effect : held) {
-            if (effect instanceof Effect.Dispatch d) {
-                d.orders()
-                        .forEach(o -> orders.computeIfAbsent(d.node(), n -> new ArrayList<>())
-                                .add(o.until(deadline)));
-            } else if (effect instanceof Effect.Acknowledge a) {
-                acks.computeIfAbsent(a.node(), n -> new ArrayList<>()).addAll(a.keys());
-            } else {
-                rest.add(effect);
+            switch (effect) {
+                case Effect.Dispatch d ->
+                    d.orders()
+                            .forEach(o -> orders.computeIfAbsent(d.node(), n -> new ArrayList<>())
+                                    .add(o.until(deadline)));
+                case Effect.Acknowledge a ->
+                    acks.computeIfAbsent(a.node(), n -> new ArrayList<>()).addAll(a.keys());
+                default -> rest.add(effect);
             }
         }
         List<Effect> effects = new ArrayList<>();

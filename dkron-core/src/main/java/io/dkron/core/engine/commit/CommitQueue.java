@@ -431,10 +431,11 @@ public final class CommitQueue implements Writes {
         Batch batch = new Batch().expect(layout.keys().leader(), fenceVersion);
         builder.writes().forEach((key, write) -> {
             layout.keys().jobOf(key).ifPresent(job -> batch.expect(key, versions.getOrDefault(job, Batch.ABSENT)));
-            if (write instanceof UnitOfWork.DeleteJob || write instanceof UnitOfWork.Delete) {
-                batch.delete(key);
-            } else if (!(write instanceof UnitOfWork.Guard)) {
-                batch.put(key, builder.bytes(write));
+            switch (write) {
+                case UnitOfWork.DeleteJob _, UnitOfWork.Delete _ -> batch.delete(key);
+                case UnitOfWork.Guard _ -> {}
+                case UnitOfWork.PutJob _, UnitOfWork.PutExecution _, UnitOfWork.PutBytes _, UnitOfWork.PutLazily _ ->
+                    batch.put(key, builder.bytes(write));
             }
         });
         return batch.put(layout.keys().leader(), LeaderRecords.JSON.write(next));

@@ -173,13 +173,11 @@ public final class Firing implements LeaderTask {
             jobs.schedule(entry.name(), Optional.of(oldest.dueAt().plus(delay)));
             return;
         }
-        AdmissionDecision verdict = admission.decide(entry, oldest, now);
-        if (verdict instanceof AdmissionDecision.Wait) {
-            admission.submit(entry, oldest, now);
-        } else if (verdict instanceof AdmissionDecision.TimedOut timedOut) {
-            giveUp(entry, oldest.dueAt(), timedOut, now);
-        } else {
-            decide(entry, now.minus(delay), now);
+        switch (admission.decide(entry, oldest, now)) {
+            case AdmissionDecision.Wait _ -> admission.submit(entry, oldest, now);
+            case AdmissionDecision.TimedOut timedOut -> giveUp(entry, oldest.dueAt(), timedOut, now);
+            case AdmissionDecision.Start _, AdmissionDecision.Enqueue _, AdmissionDecision.Drop _ ->
+                decide(entry, now.minus(delay), now);
         }
     }
 

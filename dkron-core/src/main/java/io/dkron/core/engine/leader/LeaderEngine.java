@@ -111,23 +111,27 @@ public final class LeaderEngine implements Engine {
 
     private List<Effect> decide(Event event) {
         List<Effect> effects = new ArrayList<>();
-        if (event instanceof Event.Elected elected) {
-            elected(elected, effects);
-        } else if (event instanceof Event.Deposed deposed) {
-            lose("this node no longer leads: " + deposed.reason(), effects);
-            effects.addAll(rollback.givenUp(deposed.reason()));
-        } else if (event instanceof Event.RolledBack back) {
-            lose(back.what().reason(), effects);
-            effects.addAll(rollback.givenUp("the store went back in time again"));
-            effects.add(rollback.found(back));
-        } else if (event instanceof Event.AcceptRollback accept) {
-            effects.add(rollback.accept(accept));
-            return effects;
-        } else if (event instanceof Event.CommitLost lost && leadership.isPresent()) {
-            lost(lost, effects);
-        } else if (event instanceof Event.Members now) {
-            Set<String> changed = members.replace(now.members(), now.supported(), now.hold());
-            leadership.ifPresent(l -> l.membersChanged(changed, event.now()));
+        switch (event) {
+            case Event.Elected elected -> elected(elected, effects);
+            case Event.Deposed deposed -> {
+                lose("this node no longer leads: " + deposed.reason(), effects);
+                effects.addAll(rollback.givenUp(deposed.reason()));
+            }
+            case Event.RolledBack back -> {
+                lose(back.what().reason(), effects);
+                effects.addAll(rollback.givenUp("the store went back in time again"));
+                effects.add(rollback.found(back));
+            }
+            case Event.AcceptRollback accept -> {
+                effects.add(rollback.accept(accept));
+                return effects;
+            }
+            case Event.CommitLost lost when leadership.isPresent() -> lost(lost, effects);
+            case Event.Members now -> {
+                Set<String> changed = members.replace(now.members(), now.supported(), now.hold());
+                leadership.ifPresent(l -> l.membersChanged(changed, event.now()));
+            }
+            default -> {}
         }
         if (leadership.isPresent() && ClockRules.isStep(Duration.between(event.now(), latest))) {
             setBack(effects);
@@ -164,21 +168,20 @@ public final class LeaderEngine implements Engine {
     }
 
     private void led(Leadership now, Event event, List<Effect> effects) {
-        if (event instanceof Event.Committed done) {
-            effects.addAll(now.committed(done));
-            Optional<Effect.Reload> unproven = reload(effects);
-            if (unproven.isPresent()) { // the store lost a term, or frozen runs need a takeover: do nothing more
-                answered(effects);
-                lose(unproven.get().reason(), effects);
-                openGap = unproven.filter(Effect.Reload::atOnce).map(any -> MissedFirings.Reason.MISFIRE);
-                return;
+        switch (event) {
+            case Event.Committed done -> {
+                effects.addAll(now.committed(done));
+                Optional<Effect.Reload> unproven = reload(effects);
+                if (unproven.isPresent()) { // the store lost a term, or frozen runs need a takeover: do nothing more
+                    answered(effects);
+                    lose(unproven.get().reason(), effects);
+                    openGap = unproven.filter(Effect.Reload::atOnce).map(any -> MissedFirings.Reason.MISFIRE);
+                    return;
+                }
             }
-        } else if (event instanceof Event.Started started) {
-            now.started(started).ifPresent(effects::add);
-        } else if (event instanceof Event.Command asked) {
-            ask(now, asked, event.now());
-        } else {
-            now.handle(event);
+            case Event.Started started -> now.started(started).ifPresent(effects::add);
+            case Event.Command asked -> ask(now, asked, event.now());
+            default -> now.handle(event);
         }
         now.elapse(event.now());
         List<Effect> flushed = now.flush(sequence + 1, event.now());

@@ -34,10 +34,6 @@ import java.util.stream.Stream;
  * election makes a new one; nothing of an old one is used again.
  */
 final class Leadership {
-    /** {@link LeaderEngine} has acted on these already. Here they only let time pass. */
-    private static final Set<Class<? extends Event>> HANDLED_BY_ENGINE =
-            Set.of(Event.Elected.class, Event.Members.class, Event.Tick.class);
-
     private final LeaderContext context;
     private final Supplier<String> uids;
     private final Members members;
@@ -128,47 +124,45 @@ final class Leadership {
         if (!(event instanceof Event.Tick)) {
             parts.stalls.engineChanged();
         }
-        if (event instanceof Event.Reported reported) {
-            reported.reports().forEach(r -> {
-                parts.runs.reports().reported(reported.node(), r, event.now());
-                parts.commits.endStep();
-            });
-        } else if (event instanceof Event.Dispatched dispatched) {
-            parts.runs.delivery().dispatched(dispatched);
-        } else if (event instanceof Event.AgentListed listed) {
-            parts.runs.lostNodes().responded(listed.node());
-            parts.runs.reconciliation().listed(listed);
-            parts.runs.orphans().listed(listed);
-        } else if (event instanceof Event.AgentUnreachable away) {
-            parts.runs.lostNodes().unreachable(away.node(), event.now());
-            parts.runs.orphans().doubt(away.node());
-        } else if (event instanceof Event.RunsLocated located) {
-            parts.runs.transfers().located(located);
-        } else if (event instanceof Event.Processed processed) {
-            parts.runs.reports().processed(processed);
-        } else if (event instanceof Event.Notified notified) {
-            parts.outbox.notified(notified);
-        } else if (event instanceof Event.ExecutionRead read) {
-            parts.outbox.executionRead(read);
-        } else if (event instanceof Event.RecordsRead read) {
-            parts.tasks.recordsRead(read);
-        } else if (event instanceof Event.ExecutionsListed listed) {
-            WorkOwner.of(listed.job()).run(() -> parts.retention.listed(listed));
-        } else if (event instanceof Event.ListFailed failed) {
-            parts.retention.failed(failed);
-        } else if (event instanceof Event.MemberRemoved removed) {
-            parts.runs.lostNodes().removed(removed.node(), event.now());
-            parts.runs.orphans().nodeRemoved(removed.node(), event.now());
-        } else if (event instanceof Event.AgentAhead ahead) {
-            agentAhead(ahead);
-        } else if (event instanceof Event.Forget forget) {
-            forget(forget.keys());
-        } else if (event instanceof Event.MaintainOutcomes maintain) {
-            parts.outcomeMaintenance.add(maintain);
-        } else if (event instanceof Event.Beat) {
-            parts.commits.beat();
-        } else if (!HANDLED_BY_ENGINE.contains(event.getClass())) {
-            throw new IllegalArgumentException("no handler for " + event.getClass());
+        switch (event) {
+            case Event.Reported reported ->
+                reported.reports().forEach(r -> {
+                    parts.runs.reports().reported(reported.node(), r, event.now());
+                    parts.commits.endStep();
+                });
+            case Event.Dispatched dispatched -> parts.runs.delivery().dispatched(dispatched);
+            case Event.AgentListed listed -> {
+                parts.runs.lostNodes().responded(listed.node());
+                parts.runs.reconciliation().listed(listed);
+                parts.runs.orphans().listed(listed);
+            }
+            case Event.AgentUnreachable away -> {
+                parts.runs.lostNodes().unreachable(away.node(), event.now());
+                parts.runs.orphans().doubt(away.node());
+            }
+            case Event.RunsLocated located -> parts.runs.transfers().located(located);
+            case Event.Processed processed -> parts.runs.reports().processed(processed);
+            case Event.Notified notified -> parts.outbox.notified(notified);
+            case Event.ExecutionRead read -> parts.outbox.executionRead(read);
+            case Event.RecordsRead read -> parts.tasks.recordsRead(read);
+            case Event.ExecutionsListed listed -> WorkOwner.of(listed.job()).run(() -> parts.retention.listed(listed));
+            case Event.ListFailed failed -> parts.retention.failed(failed);
+            case Event.MemberRemoved removed -> {
+                parts.runs.lostNodes().removed(removed.node(), event.now());
+                parts.runs.orphans().nodeRemoved(removed.node(), event.now());
+            }
+            case Event.AgentAhead ahead -> agentAhead(ahead);
+            case Event.Forget forget -> forget(forget.keys());
+            case Event.MaintainOutcomes maintain -> parts.outcomeMaintenance.add(maintain);
+            case Event.Beat _ -> parts.commits.beat();
+            // LeaderEngine has acted on these already. Here they only let time pass.
+            case Event.Elected _, Event.Members _, Event.Tick _ -> {}
+            case Event.Deposed _,
+                    Event.RolledBack _,
+                    Event.Committed _,
+                    Event.CommitLost _,
+                    Event.Started _,
+                    Event.Command _ -> throw new IllegalArgumentException("no handler for " + event.getClass());
         }
         parts.commits.endStep();
     }

@@ -124,13 +124,15 @@ final class Recovery {
     }
 
     private void finish(JobEntry entry, RemainingWork work, Instant now) {
-        if (work instanceof RemainingWork.Start start) {
-            jobs.quarantine().guardRecords(entry.name(), () -> runs.groups().complete(entry, start, now));
-        } else if (work instanceof RemainingWork.Follow follow) {
-            chains.follow(follow, now);
-        } else if (work instanceof RemainingWork.Remove remove
-                && (remove.dependents() || jobs.childrenOf(entry.name()).isEmpty())) {
-            removal.removeAll(removal.family(entry), Optional.empty(), now, () -> {});
+        switch (work) {
+            case RemainingWork.Start start ->
+                jobs.quarantine().guardRecords(entry.name(), () -> runs.groups().complete(entry, start, now));
+            case RemainingWork.Follow follow -> chains.follow(follow, now);
+            case RemainingWork.Remove remove -> {
+                if (remove.dependents() || jobs.childrenOf(entry.name()).isEmpty()) {
+                    removal.removeAll(removal.family(entry), Optional.empty(), now, () -> {});
+                }
+            }
         }
     }
 

@@ -72,29 +72,16 @@ public final class TakeoverAttempt {
             if (claim.accepted()) { // the new term hides the rollback from every later takeover
                 batch.put(StoredKinds.RESTORED.key(layout.keys(), StoredKind.SINGLE), StoredKinds.RESTORED.write(now));
             }
-            return store.commit(batch).match(new CommitResult.Cases<>() {
-                @Override
-                public Takeover.Result committed(CommitResult.Committed c) {
-                    return new Takeover.Result.Taken(
-                            new TakeoverReader(store, layout, claim.known()).read(mine, c.version(), gap));
-                }
-
-                @Override
-                public Takeover.Result refused(CommitResult.Refused r) {
-                    return new Takeover.Result.Contended(
+            return switch (store.commit(batch)) {
+                case CommitResult.Committed(long version) ->
+                    new Takeover.Result.Taken(
+                            new TakeoverReader(store, layout, claim.known()).read(mine, version, gap));
+                case CommitResult.Refused _ ->
+                    new Takeover.Result.Contended(
                             store.get(layout.keys().leader()).map(e -> LeaderRecords.JSON.read(e.value())));
-                }
-
-                @Override
-                public Takeover.Result failed(CommitResult.Failed f) {
-                    return new Takeover.Result.Failed(f.reason());
-                }
-
-                @Override
-                public Takeover.Result unknown(CommitResult.Unknown u) {
-                    return new Takeover.Result.Failed(u.reason());
-                }
-            });
+                case CommitResult.Failed(String reason) -> new Takeover.Result.Failed(reason);
+                case CommitResult.Unknown(String reason) -> new Takeover.Result.Failed(reason);
+            };
         } catch (StoreException e) {
             return new Takeover.Result.Failed(String.valueOf(e.getMessage()));
         }
@@ -108,27 +95,13 @@ public final class TakeoverAttempt {
             Store store, Layout layout, Optional<Entry> found, Takeover.Result.RolledBack back) {
         String leader = layout.keys().leader();
         Batch question = new Batch().expect(leader, found.map(Entry::version).orElse(Batch.ABSENT));
-        return store.commit(question).match(new CommitResult.Cases<>() {
-            @Override
-            public Takeover.Result committed(CommitResult.Committed c) {
-                return back;
-            }
-
-            @Override
-            public Takeover.Result refused(CommitResult.Refused r) {
-                return new Takeover.Result.Failed("an outdated replica of the store answered; retrying");
-            }
-
-            @Override
-            public Takeover.Result failed(CommitResult.Failed f) {
-                return new Takeover.Result.Failed(f.reason());
-            }
-
-            @Override
-            public Takeover.Result unknown(CommitResult.Unknown u) {
-                return new Takeover.Result.Failed(u.reason());
-            }
-        });
+        return switch (store.commit(question)) {
+            case CommitResult.Committed _ -> back;
+            case CommitResult.Refused _ ->
+                new Takeover.Result.Failed("an outdated replica of the store answered; retrying");
+            case CommitResult.Failed(String reason) -> new Takeover.Result.Failed(reason);
+            case CommitResult.Unknown(String reason) -> new Takeover.Result.Failed(reason);
+        };
     }
 
     /** Whether a takeover ignores this job, because its record is too large for a store with these limits. */

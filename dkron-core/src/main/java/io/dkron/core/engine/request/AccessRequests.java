@@ -116,34 +116,41 @@ public final class AccessRequests {
 
     /** @return why the change is refused; empty if it is not */
     private static String apply(AccountChange change, Map<Account.Owner, Account> accounts) {
-        if (change instanceof AccountChange.Put put) {
-            Account before = accounts.get(put.account().id());
-            if (before != null && put.conflictsWith(before)) {
-                return "the grants of " + name(before.id()) + " were changed at the same time; try again";
+        return switch (change) {
+            case AccountChange.Put put -> {
+                Account before = accounts.get(put.account().id());
+                if (before != null && put.conflictsWith(before)) {
+                    yield "the grants of " + name(before.id()) + " were changed at the same time; try again";
+                }
+                Account account = before == null ? put.account() : withUseOf(before, put.over(before));
+                accounts.put(account.id(), account);
+                if (before != null && !before.secret().equals(account.secret())) {
+                    removeSessions(account.id(), accounts);
+                }
+                boolean exists = before != null && !before.equals(account);
+                if (exists && put.exists().filter(wanted -> !wanted).isPresent()) {
+                    yield "there is a " + name(account.id()) + " already";
+                }
+                yield before == null && put.exists().filter(wanted -> wanted).isPresent()
+                        ? "there is no " + name(account.id())
+                        : "";
             }
-            Account account = before == null ? put.account() : withUseOf(before, put.over(before));
-            accounts.put(account.id(), account);
-            if (before != null && !before.secret().equals(account.secret())) {
-                removeSessions(account.id(), accounts);
+            case AccountChange.Remove remove -> {
+                boolean open =
+                        removeSessions(remove.id(), accounts); // somebody from the company's login has sessions alone
+                yield accounts.remove(remove.id()) == null && !open ? "there is no " + name(remove.id()) : "";
             }
-            boolean exists = before != null && !before.equals(account);
-            if (exists && put.exists().filter(wanted -> !wanted).isPresent()) {
-                return "there is a " + name(account.id()) + " already";
+            case AccountChange.Used used -> {
+                accounts.computeIfPresent(
+                        used.id(),
+                        (id, token) -> used.isNewTo(token) ? token.lastUsed(Optional.of(used.hour())) : token);
+                yield "";
             }
-            return before == null && put.exists().filter(wanted -> wanted).isPresent()
-                    ? "there is no " + name(account.id())
-                    : "";
-        } else if (change instanceof AccountChange.Remove remove) {
-            boolean open =
-                    removeSessions(remove.id(), accounts); // somebody from the company's login has sessions alone
-            return accounts.remove(remove.id()) == null && !open ? "there is no " + name(remove.id()) : "";
-        } else if (change instanceof AccountChange.Used used) {
-            accounts.computeIfPresent(
-                    used.id(), (id, token) -> used.isNewTo(token) ? token.lastUsed(Optional.of(used.hour())) : token);
-            return "";
-        }
-        accounts.clear();
-        return "";
+            case AccountChange.RemoveAll _ -> {
+                accounts.clear();
+                yield "";
+            }
+        };
     }
 
     private static boolean removeSessions(Account.Owner owner, Map<Account.Owner, Account> accounts) {

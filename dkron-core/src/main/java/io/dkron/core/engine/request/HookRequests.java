@@ -112,21 +112,28 @@ public final class HookRequests implements RunListener {
                 event.now(),
                 "",
                 RunInput.NONE.withParams(params.orThrow()));
-        AdmissionResult result = admission.submit(entry, run, event.now());
-        if (result instanceof AdmissionResult.Skipped skipped) {
-            return delivery.with(HookDelivery.Result.SKIPPED, describe(skipped.reason(), entry, run));
-        }
-        OptionalLong group = result.startedGroup();
-        if (result instanceof AdmissionResult.Queued queued) {
-            replies.done(
-                    event, Optional.of(entry.job()), group, RequestRecord.Told.queued(queued.id(), Optional.empty()));
-            changes.note(
-                    event, new Change.Subject(Change.Subject.RUN, entry.name().value()), "queued", "");
-            return delivery.queued(queued.id());
-        }
-        replies.done(event, Optional.of(entry.job()), group);
-        changes.started(event, entry.name(), group.getAsLong());
-        return delivery.started(group.getAsLong());
+        return switch (admission.submit(entry, run, event.now())) {
+            case AdmissionResult.Skipped(DropReason reason) ->
+                delivery.with(HookDelivery.Result.SKIPPED, describe(reason, entry, run));
+            case AdmissionResult.Queued(String id) -> {
+                replies.done(
+                        event,
+                        Optional.of(entry.job()),
+                        OptionalLong.empty(),
+                        RequestRecord.Told.queued(id, Optional.empty()));
+                changes.note(
+                        event,
+                        new Change.Subject(Change.Subject.RUN, entry.name().value()),
+                        "queued",
+                        "");
+                yield delivery.queued(id);
+            }
+            case AdmissionResult.Started(long group) -> {
+                replies.done(event, Optional.of(entry.job()), OptionalLong.of(group));
+                changes.started(event, entry.name(), group);
+                yield delivery.started(group);
+            }
+        };
     }
 
     private static String describe(List<Problem> problems) {

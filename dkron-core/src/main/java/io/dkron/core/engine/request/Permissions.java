@@ -40,26 +40,28 @@ public final class Permissions {
         Caller caller = asked.request().caller();
         if (caller.mayAlways(Role.ADMIN)) {
             return Optional.empty();
-        } else if (asked instanceof Event.Save save) {
-            return save(caller, save);
-        } else if (asked instanceof Event.Delete delete) {
-            return delete(caller, delete);
-        } else if (asked instanceof Event.ChangeTasks change
-                && !(change.wanted() instanceof TaskRequest.Bulk)
-                && jobs.find(change.job())
-                        .filter(entry -> caller.worksOn(entry.definition()))
-                        .isPresent()) {
-            return Optional.empty();
-        } else if ((asked instanceof Event.ResumeChainRun
-                        || asked instanceof Event.HoldJoins
-                        || asked instanceof Event.CancelChainRun)
-                && caller.may(Role.RUN)) {
-            return Optional.empty(); // the handler knows which jobs it concerns
-        } else if ((asked instanceof Event.Suspend || asked instanceof Event.Resume) && caller.may(Role.RUN)) {
-            return Optional.empty(); // the handler compares the suspension's scope with the grants
-        } else if (asked instanceof Event.ChangeRecord record && record.change().kind() == StoredKinds.DISMISSALS) {
-            return known(caller, Role.RUN, new JobName(record.change().name()));
         }
+        return switch (asked) {
+            case Event.Save save -> save(caller, save);
+            case Event.Delete delete -> delete(caller, delete);
+            case Event.ChangeTasks change
+            when !(change.wanted() instanceof TaskRequest.Bulk)
+                    && jobs.find(change.job())
+                            .filter(entry -> caller.worksOn(entry.definition()))
+                            .isPresent() -> Optional.empty();
+            // The handler knows which jobs it concerns.
+            case Event.ResumeChainRun _, Event.HoldJoins _, Event.CancelChainRun _
+            when caller.may(Role.RUN) -> Optional.empty();
+            // The handler compares the suspension's scope with the grants.
+            case Event.Suspend _, Event.Resume _ when caller.may(Role.RUN) -> Optional.empty();
+            case Event.ChangeRecord record
+            when record.change().kind() == StoredKinds.DISMISSALS ->
+                known(caller, Role.RUN, new JobName(record.change().name()));
+            default -> byRole(caller, asked);
+        };
+    }
+
+    private Optional<Outcome> byRole(Caller caller, Event.Command asked) {
         CommandType<?> type = CommandTypes.of(asked);
         Role needed = type.role(asked);
         Optional<JobName> job = type.job(asked);

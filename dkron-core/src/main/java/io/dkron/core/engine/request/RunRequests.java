@@ -90,29 +90,30 @@ public final class RunRequests {
                 .withInput(event.input()
                         .withParams(params.orThrow())
                         .withRerun(event.input().at().isPresent()));
-        AdmissionResult result = submit(event, entry.get(), run);
-        if (result instanceof AdmissionResult.Skipped skipped) {
-            if (skipped.reason() == DropReason.CORDONED) {
-                return new Outcome.NodesCordoned(event.job());
+        return switch (submit(event, entry.get(), run)) {
+            case AdmissionResult.Skipped(DropReason reason) ->
+                switch (reason) {
+                    case CORDONED -> new Outcome.NodesCordoned(event.job());
+                    case OVERLAP -> new Outcome.RunOverlaps(event.job());
+                    case QUEUE_FULL ->
+                        new Outcome.QueueFull(
+                                event.job(),
+                                admission.whyFull(
+                                        entry.get(), run, event.request().caller(), event.now()));
+                    default -> new Outcome.NoTarget(event.job());
+                };
+            case AdmissionResult.Queued(String id) -> {
+                changes.queued(event, event.job(), id);
+                replies.done(
+                        event, Optional.of(entry.get().job()), OptionalLong.empty(), Told.queued(id, Optional.empty()));
+                yield new Outcome.RunQueued(event.job(), id);
             }
-            if (skipped.reason() == DropReason.OVERLAP) {
-                return new Outcome.RunOverlaps(event.job());
+            case AdmissionResult.Started(long group) -> {
+                changes.started(event, event.job(), group);
+                replies.done(event, Optional.of(entry.get().job()), OptionalLong.of(group));
+                yield new Outcome.RunStarted(entry.get().job(), group);
             }
-            return skipped.reason() == DropReason.QUEUE_FULL
-                    ? new Outcome.QueueFull(
-                            event.job(),
-                            admission.whyFull(entry.get(), run, event.request().caller(), event.now()))
-                    : new Outcome.NoTarget(event.job());
-        }
-        OptionalLong group = result.startedGroup();
-        if (result instanceof AdmissionResult.Queued queued) {
-            changes.queued(event, event.job(), queued.id());
-            replies.done(event, Optional.of(entry.get().job()), group, Told.queued(queued.id(), Optional.empty()));
-            return new Outcome.RunQueued(event.job(), queued.id());
-        }
-        changes.started(event, event.job(), group.getAsLong());
-        replies.done(event, Optional.of(entry.get().job()), group);
-        return new Outcome.RunStarted(entry.get().job(), group.getAsLong());
+        };
     }
 
     private AdmissionResult submit(Event.Run event, JobEntry entry, PendingRun run) {

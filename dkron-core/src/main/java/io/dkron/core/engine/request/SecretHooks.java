@@ -51,14 +51,14 @@ public final class SecretHooks implements RecordHooks<Secret> {
 
     @Override
     public Outcome translate(Outcome outcome) {
-        if (outcome instanceof Outcome.RecordInUse used) {
-            return new Outcome.AccessRefused("the secret " + used.name() + " is used by " + used.jobs());
-        }
-        if (outcome instanceof Outcome.RecordChanged changed) {
-            return new Outcome.AccessRefused(
-                    "somebody else changed the secret " + changed.name() + " at the same time; try again");
-        }
-        return outcome.done() ? new Outcome.AccessChanged() : outcome;
+        return switch (outcome) {
+            case Outcome.RecordInUse used ->
+                new Outcome.AccessRefused("the secret " + used.name() + " is used by " + used.jobs());
+            case Outcome.RecordChanged changed ->
+                new Outcome.AccessRefused(
+                        "somebody else changed the secret " + changed.name() + " at the same time; try again");
+            default -> outcome.done() ? new Outcome.AccessChanged() : outcome;
+        };
     }
 
     /** Which secrets of the job do not exist, are for other jobs, or may not be used by the caller who saves it. */

@@ -118,23 +118,25 @@ final class TaskRequestHandler {
         TaskRequest wanted = event.wanted();
         Call call = new Call(
                 event, wanted.signature(), ledger.of(job), event.request().isLate(now), answer);
-        if (wanted instanceof TaskRequest.Add add) {
-            Problems problems = new Problems();
-            List<TaskSpec> specs = checked(call, job, add.tasks(), problems);
-            if (problems.isEmpty()) {
-                new TaskAdder(this, ledger, call, specs, add).start(job, now);
-            } else {
-                answer.accept(new Outcome.Invalid(problems.list()));
+        switch (wanted) {
+            case TaskRequest.Add add -> {
+                Problems problems = new Problems();
+                List<TaskSpec> specs = checked(call, job, add.tasks(), problems);
+                if (problems.isEmpty()) {
+                    new TaskAdder(this, ledger, call, specs, add).start(job, now);
+                } else {
+                    answer.accept(new Outcome.Invalid(problems.list()));
+                }
             }
-        } else if (wanted instanceof TaskRequest.Cancel cancel) {
-            change(call, cancel.key(), now, (entry, later) -> cancel(call, entry, cancel, later));
-        } else if (wanted instanceof TaskRequest.Retry retry) {
-            change(call, retry.key(), now, (entry, later) -> retry(call, entry, retry.key(), later));
-        } else if (wanted instanceof TaskRequest.RunNow run) {
-            change(call, run.key(), now, (entry, later) -> runNow(call, run.key(), later));
-        } else {
-            BulkChange change = ((TaskRequest.Bulk) wanted).change();
-            answer.accept(startBulk(event.request(), call.signature(), call.tasks(), change, Optional.empty(), now));
+            case TaskRequest.Cancel cancel ->
+                change(call, cancel.key(), now, (entry, later) -> cancel(call, entry, cancel, later));
+            case TaskRequest.Retry retry ->
+                change(call, retry.key(), now, (entry, later) -> retry(call, entry, retry.key(), later));
+            case TaskRequest.RunNow run ->
+                change(call, run.key(), now, (entry, later) -> runNow(call, run.key(), later));
+            case TaskRequest.Bulk(BulkChange change) ->
+                answer.accept(
+                        startBulk(event.request(), call.signature(), call.tasks(), change, Optional.empty(), now));
         }
     }
 

@@ -229,14 +229,13 @@ public final class JobDeclarer {
     }
 
     private static String text(Outcome refusal) {
-        if (refusal instanceof Outcome.Invalid invalid) {
-            return text(invalid.problems().get(0));
-        } else if (refusal instanceof Outcome.CapacityExceeded full) {
-            return full.reason();
-        } else if (refusal instanceof Outcome.SuspensionHolds held) {
-            return "the change would take it out of the suspension of " + held.scope();
-        }
-        return refusal instanceof Outcome.Paused ? "changes of jobs are paused" : "a parent does not exist";
+        return switch (refusal) {
+            case Outcome.Invalid invalid -> text(invalid.problems().get(0));
+            case Outcome.CapacityExceeded full -> full.reason();
+            case Outcome.SuspensionHolds held -> "the change would take it out of the suspension of " + held.scope();
+            case Outcome.Paused _ -> "changes of jobs are paused";
+            default -> "a parent does not exist";
+        };
     }
 
     static String text(Problem problem) {

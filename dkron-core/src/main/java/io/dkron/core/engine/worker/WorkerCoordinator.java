@@ -110,23 +110,21 @@ public final class WorkerCoordinator implements LeaderTask, RunListener {
     public void handle(Event.Work event, Instant now) {
         WorkerRequest request = event.work();
         Caller caller = event.request().caller();
-        if (request.call() instanceof WorkerCall.Describe) {
-            reply(event, new WorkerReply.Applications(viewer.describe(request.app(), caller)));
-        } else if (!caller.mayWork(request.app())) {
-            answer(event, new Outcome.Forbidden(Role.WORK, Optional.empty()));
-        } else if (request.call() instanceof WorkerCall.Register register) {
-            answer(event, register(event, register, now));
-        } else if (request.call() instanceof WorkerCall.Poll poll) {
-            poll(event, poll, now);
-        } else if (request.call() instanceof WorkerCall.Claim claim) {
-            replyConfirmed(event, claims.claim(request.app(), request.worker(), claim, now));
-        } else if (request.call() instanceof WorkerCall.Report report) {
-            report(event, report, now);
-        } else if (request.call() instanceof WorkerCall.ReadOutput read) {
-            reply(event, reports.output(request.app(), read));
-        } else {
-            applications.find(request.app()).ifPresent(app -> leave(app, request.worker(), now));
-            reply(event, new WorkerReply.Empty());
+        switch (request.call()) {
+            case WorkerCall.Describe _ ->
+                reply(event, new WorkerReply.Applications(viewer.describe(request.app(), caller)));
+            case WorkerCall _
+            when !caller.mayWork(request.app()) -> answer(event, new Outcome.Forbidden(Role.WORK, Optional.empty()));
+            case WorkerCall.Register register -> answer(event, register(event, register, now));
+            case WorkerCall.Poll poll -> poll(event, poll, now);
+            case WorkerCall.Claim claim ->
+                replyConfirmed(event, claims.claim(request.app(), request.worker(), claim, now));
+            case WorkerCall.Report report -> report(event, report, now);
+            case WorkerCall.ReadOutput read -> reply(event, reports.output(request.app(), read));
+            case WorkerCall.Leave _ -> {
+                applications.find(request.app()).ifPresent(app -> leave(app, request.worker(), now));
+                reply(event, new WorkerReply.Empty());
+            }
         }
     }
 
