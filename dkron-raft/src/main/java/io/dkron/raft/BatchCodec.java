@@ -78,16 +78,19 @@ final class BatchCodec {
 
     /** @throws IllegalArgumentException if the batch was not applied */
     static byte[] result(CommitResult result) {
-        if (result instanceof CommitResult.Committed committed) {
-            ByteBuffer out = ByteBuffer.allocate(1 + sizeOf(committed.version()));
-            return number(out.put((byte) COMMITTED), committed.version()).array();
-        }
-        if (result instanceof CommitResult.Refused refused) {
-            ByteBuffer out = ByteBuffer.allocate(1 + sizeOf(refused.key()) + sizeOf(refused.actual()));
-            return number(key(out.put((byte) REFUSED), refused.key()), refused.actual())
-                    .array();
-        }
-        throw new IllegalArgumentException("not the result of an applied batch: " + result);
+        return switch (result) {
+            case CommitResult.Committed committed -> {
+                ByteBuffer out = ByteBuffer.allocate(1 + sizeOf(committed.version()));
+                yield number(out.put((byte) COMMITTED), committed.version()).array();
+            }
+            case CommitResult.Refused refused -> {
+                ByteBuffer out = ByteBuffer.allocate(1 + sizeOf(refused.key()) + sizeOf(refused.actual()));
+                yield number(key(out.put((byte) REFUSED), refused.key()), refused.actual())
+                        .array();
+            }
+            case CommitResult.Failed _, CommitResult.Unknown _ ->
+                throw new IllegalArgumentException("not the result of an applied batch: " + result);
+        };
     }
 
     static CommitResult result(byte[] bytes) {

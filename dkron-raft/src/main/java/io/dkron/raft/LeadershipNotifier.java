@@ -80,12 +80,10 @@ final class LeadershipNotifier {
     }
 
     private void call(Role role) {
-        if (role instanceof Role.Leader) {
-            leadership.lead();
-        } else if (role instanceof Role.Follower follow) {
-            leadership.follow(follow.leader());
-        } else if (role instanceof Role.Stopped stopped) {
-            leadership.stopped(stopped.reason());
+        switch (role) {
+            case Role.Leader _ -> leadership.lead();
+            case Role.Follower follow -> leadership.follow(follow.leader());
+            case Role.Stopped stopped -> leadership.stopped(stopped.reason());
         }
     }
 }

@@ -130,27 +130,21 @@ public class AccessCheck implements ContainerRequestFilter {
 
     /** What to throw for a caller that is not known. */
     static RuntimeException refusal(Identification found) {
-        if (found instanceof Identification.Later later) {
-            return tooManyAttempts(later);
-        }
-        if (found instanceof Identification.Refused refused) {
-            return ApiProblem.of(ProblemType.NO_GRANT, sentence(refused.reason()));
-        }
-        if (found instanceof Identification.NotLoaded unusable) {
-            return new NotLoadedException(unusable.reason());
-        }
-        if (found instanceof Identification.NotCaughtUp behind) {
-            return behind.storeTrouble()
-                    .map(why -> ApiProblem.of(ProblemType.STORE_UNAVAILABLE, "Nothing was changed. " + why))
-                    .orElseGet(() -> ApiProblem.of(
-                            ProblemType.NO_LEADER, "There is no leader at present. Nothing was changed."));
-        }
-        if (found instanceof Identification.Unavailable away) {
-            return ApiProblem.of(ProblemType.COMPANY_LOGIN_AWAY, sentence(away.reason()));
-        }
-        String reason =
-                found instanceof Identification.Unknown unknown ? unknown.reason() : "this server requires a login";
-        return ApiProblem.of(ProblemType.NOT_LOGGED_IN, sentence(reason));
+        return switch (found) {
+            case Identification.Later later -> tooManyAttempts(later);
+            case Identification.Refused refused -> ApiProblem.of(ProblemType.NO_GRANT, sentence(refused.reason()));
+            case Identification.NotLoaded unusable -> new NotLoadedException(unusable.reason());
+            case Identification.NotCaughtUp behind ->
+                behind.storeTrouble()
+                        .map(why -> ApiProblem.of(ProblemType.STORE_UNAVAILABLE, "Nothing was changed. " + why))
+                        .orElseGet(() -> ApiProblem.of(
+                                ProblemType.NO_LEADER, "There is no leader at present. Nothing was changed."));
+            case Identification.Unavailable away ->
+                ApiProblem.of(ProblemType.COMPANY_LOGIN_AWAY, sentence(away.reason()));
+            case Identification.Unknown unknown -> ApiProblem.of(ProblemType.NOT_LOGGED_IN, sentence(unknown.reason()));
+            case Identification.Known _, Identification.Anybody _ ->
+                ApiProblem.of(ProblemType.NOT_LOGGED_IN, sentence("this server requires a login"));
+        };
     }
 
     /** A job that the caller may not see does not exist for it. */

@@ -203,15 +203,16 @@ public class OidcLoginResource {
     }
 
     private CompletionStage<Opened> open(Call call, OidcLogin.Result result) {
-        if (result instanceof OidcLogin.Known known) {
-            return openSession(call, known);
-        } else if (result instanceof OidcLogin.Extended extended) {
-            return extendSession(call, extended);
-        } else if (result instanceof OidcLogin.Refused refused) {
-            LOG.log(Level.WARNING, "company login refused: the token {0}", refused.reason());
-            return CompletableFuture.completedStage(Opened.not(refused.groupOverage() ? Fault.OVERAGE : Fault.REFUSED));
-        }
-        return CompletableFuture.completedStage(Opened.not(Fault.AWAY));
+        return switch (result) {
+            case OidcLogin.Known known -> openSession(call, known);
+            case OidcLogin.Extended extended -> extendSession(call, extended);
+            case OidcLogin.Refused refused -> {
+                LOG.log(Level.WARNING, "company login refused: the token {0}", refused.reason());
+                yield CompletableFuture.completedStage(
+                        Opened.not(refused.groupOverage() ? Fault.OVERAGE : Fault.REFUSED));
+            }
+            case OidcLogin.Unavailable _ -> CompletableFuture.completedStage(Opened.not(Fault.AWAY));
+        };
     }
 
     /** Without an ID token only the current session tells who the user is, so one that has ended cannot be renewed. */

@@ -32,27 +32,20 @@ public final class Failures {
 
     /** The answer to a call that failed this way. */
     public static Response of(Call call, Throwable failure) {
-        if (failure instanceof ApiProblem p) {
-            return ProblemAnswers.of(call, p.type(), p.getMessage(), p.kind(), p.errors());
-        }
-        if (failure instanceof InvalidInputException e) {
-            return ProblemAnswers.of(call, e);
-        }
-        if (failure instanceof NotLoadedException || failure instanceof StoreException) {
-            return ProblemAnswers.of(call, ProblemType.STORE_UNAVAILABLE, failure.getMessage());
-        }
-        if (failure instanceof GuardLimitException) {
-            return ProblemAnswers.of(call, ProblemType.NOT_RESUMABLE, failure.getMessage());
-        }
-        if (failure instanceof BackupException e) {
-            return of(call, BackupProblems.of(e));
-        }
-        if (failure instanceof BusyException) {
-            return ProblemAnswers.of(call, ProblemType.BUSY, failure.getMessage());
-        }
-        if (failure instanceof WebApplicationException e) {
-            return ofContainer(call, e);
-        }
+        return switch (failure) {
+            case ApiProblem p -> ProblemAnswers.of(call, p.type(), p.getMessage(), p.kind(), p.errors());
+            case InvalidInputException e -> ProblemAnswers.of(call, e);
+            case NotLoadedException _, StoreException _ ->
+                ProblemAnswers.of(call, ProblemType.STORE_UNAVAILABLE, failure.getMessage());
+            case GuardLimitException _ -> ProblemAnswers.of(call, ProblemType.NOT_RESUMABLE, failure.getMessage());
+            case BackupException e -> of(call, BackupProblems.of(e));
+            case BusyException _ -> ProblemAnswers.of(call, ProblemType.BUSY, failure.getMessage());
+            case WebApplicationException e -> ofContainer(call, e);
+            default -> ofOther(call, failure);
+        };
+    }
+
+    private static Response ofOther(Call call, Throwable failure) {
         Throwable cause = failure.getCause();
         if (cause instanceof ApiProblem
                 || cause instanceof NotLoadedException

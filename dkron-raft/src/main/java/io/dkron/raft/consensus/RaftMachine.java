@@ -64,15 +64,14 @@ public final class RaftMachine {
         if (event.now() - state.now > 0) {
             state.now = event.now();
         }
-        if (event instanceof Event.Failed) {
-            end();
-        } else if (event instanceof Event.Persisted done) {
-            persisted(done);
-        } else if (event instanceof Event.Applied done) {
-            state.digests.add(done.index(), state.log.termOf(done.index()), done.digest());
-            leadership.applied(done.index());
-        } else {
-            take(event);
+        switch (event) {
+            case Event.Failed _ -> end();
+            case Event.Persisted done -> persisted(done);
+            case Event.Applied done -> {
+                state.digests.add(done.index(), state.log.termOf(done.index()), done.digest());
+                leadership.applied(done.index());
+            }
+            default -> take(event);
         }
         while (!state.writing() && !state.stopped() && (leadership.open() || !waiting.isEmpty())) {
             if (!state.writing()) {
@@ -147,29 +146,30 @@ public final class RaftMachine {
 
     /** @return the part of the event that must be handled again once its write is on disk; empty if it is done */
     private Optional<Event> handle(Event event) {
-        if (event instanceof Event.Received received) {
-            return receive(received);
-        }
-        if (event instanceof Event.Propose proposed) {
-            return propose(proposed);
-        }
-        if (event instanceof Event.LeaderNamed named) {
-            return named(named);
-        }
-        if (event instanceof Event.Reachable seen) {
-            reachable(seen.nodes());
-        } else if (event instanceof Event.Installed installed) {
-            state.installed(installed.index(), installed.members());
-            if (installed.restarted()) {
-                following.restarted(installed.index());
+        switch (event) {
+            case Event.Received received -> {
+                return receive(received);
             }
-        } else if (event instanceof Event.Transfer transfer) {
-            election.transfer(transfer.to());
-        } else if (event instanceof Event.Wake) {
-            election.wake();
-            look();
-        } else {
-            tick();
+            case Event.Propose proposed -> {
+                return propose(proposed);
+            }
+            case Event.LeaderNamed named -> {
+                return named(named);
+            }
+            case Event.Reachable seen -> reachable(seen.nodes());
+            case Event.Installed installed -> {
+                state.installed(installed.index(), installed.members());
+                if (installed.restarted()) {
+                    following.restarted(installed.index());
+                }
+            }
+            case Event.Transfer transfer -> election.transfer(transfer.to());
+            case Event.Wake _ -> {
+                election.wake();
+                look();
+            }
+            case Event.Tick _ -> tick();
+            case Event.Failed _, Event.Persisted _, Event.Applied _ -> {} // never wait: step handles them at once
         }
         return DONE;
     }

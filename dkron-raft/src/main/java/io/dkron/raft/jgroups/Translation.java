@@ -72,27 +72,23 @@ final class Translation {
 
     /** Decodes a message. */
     static io.dkron.raft.consensus.Message message(Message message, RaftHeader header) {
-        if (header instanceof AppendHeader request) {
-            return new Append(
-                    request.currTerm(),
-                    request.prevIndex(),
-                    request.prevTerm(),
-                    request.commit(),
-                    request.hash(),
-                    entries(message));
-        }
-        if (header instanceof AppendResponseHeader answer) {
-            return new AppendResponse(
-                    answer.currTerm(), answer.agreed(), answer.index(), answer.prevIndex(), answer.commit());
-        }
-        if (header instanceof SnapshotOfferHeader offer) {
-            return new SnapshotOffer(offer.currTerm(), offer.first());
-        }
-        if (header instanceof ElectionHeader said) {
-            return new Campaign(
-                    said.kind(), said.currTerm(), said.round(), said.lastTerm(), said.lastIndex(), said.yes());
-        }
-        throw new IllegalArgumentException("a Raft message has an unknown header: " + header);
+        return switch (header) {
+            case AppendHeader request ->
+                new Append(
+                        request.currTerm(),
+                        request.prevIndex(),
+                        request.prevTerm(),
+                        request.commit(),
+                        request.hash(),
+                        entries(message));
+            case AppendResponseHeader answer ->
+                new AppendResponse(
+                        answer.currTerm(), answer.agreed(), answer.index(), answer.prevIndex(), answer.commit());
+            case SnapshotOfferHeader offer -> new SnapshotOffer(offer.currTerm(), offer.first());
+            case ElectionHeader said ->
+                new Campaign(said.kind(), said.currTerm(), said.round(), said.lastTerm(), said.lastIndex(), said.yes());
+            case null, default -> throw new IllegalArgumentException("a Raft message has an unknown header: " + header);
+        };
     }
 
     private static List<Entry> entries(Message message) {
@@ -111,19 +107,17 @@ final class Translation {
 
     /** A message with its header. */
     static Message message(Address to, io.dkron.raft.consensus.Message said) {
-        if (said instanceof Append append) {
-            return message(to, entries(append.entries())).putHeader(WireIds.RAFT, header(append));
-        }
-        if (said instanceof AppendResponse answer) {
-            return new EmptyMessage(to).putHeader(WireIds.RAFT, header(answer));
-        }
-        if (said instanceof SnapshotOffer offer) {
-            return new EmptyMessage(to).putHeader(WireIds.RAFT, new SnapshotOfferHeader(offer.term(), offer.first()));
-        }
-        // Election messages need not wait for entries that were sent before.
-        return new EmptyMessage(to)
-                .putHeader(WireIds.ELECTION, header((Campaign) said))
-                .setFlag(Message.Flag.OOB);
+        return switch (said) {
+            case Append append -> message(to, entries(append.entries())).putHeader(WireIds.RAFT, header(append));
+            case AppendResponse answer -> new EmptyMessage(to).putHeader(WireIds.RAFT, header(answer));
+            case SnapshotOffer offer ->
+                new EmptyMessage(to).putHeader(WireIds.RAFT, new SnapshotOfferHeader(offer.term(), offer.first()));
+            // Election messages need not wait for entries that were sent before.
+            case Campaign campaign ->
+                new EmptyMessage(to)
+                        .putHeader(WireIds.ELECTION, header(campaign))
+                        .setFlag(Message.Flag.OOB);
+        };
     }
 
     private static RaftHeader header(Append append) {
@@ -160,15 +154,15 @@ final class Translation {
     }
 
     private static byte[] bytes(Payload payload) {
-        if (payload instanceof Payload.Command command) {
-            return command.bytes();
-        }
-        if (payload instanceof Payload.MemberChange change) {
-            InternalCommand.Type type =
-                    change.adds() ? InternalCommand.Type.addServer : InternalCommand.Type.removeServer;
-            return bytes(new InternalCommand(type, change.member()));
-        }
-        return bytes(new InternalCommand(InternalCommand.Type.noop, null));
+        return switch (payload) {
+            case Payload.Command command -> command.bytes();
+            case Payload.MemberChange change -> {
+                InternalCommand.Type type =
+                        change.adds() ? InternalCommand.Type.addServer : InternalCommand.Type.removeServer;
+                yield bytes(new InternalCommand(type, change.member()));
+            }
+            case Payload.NoOp _ -> bytes(new InternalCommand(InternalCommand.Type.noop, null));
+        };
     }
 
     private static byte[] bytes(InternalCommand command) {

@@ -177,26 +177,26 @@ public class BackfillsResource {
     }
 
     private Response started(Call call, JobName job, boolean chain, Outcome outcome) {
-        if (outcome instanceof Outcome.BackfillPlanned planned) {
-            List<Instant> instants = planned.plan().instants();
-            List<String> warnings = chain ? pipelines.ofBackfill(call, job, () -> instants) : List.of();
-            return warned(call, 200, Map.of("instants", BackfillJson.texts(instants)), warnings)
-                    .build();
-        }
-        if (outcome instanceof Outcome.BackfillStored stored) {
-            Backfill backfill = stored.backfill();
-            List<String> warnings =
-                    chain ? pipelines.ofBackfill(call, job, () -> backfills.instants(backfill)) : List.of();
-            return warned(call, 201, BackfillJson.shown(backfill), warnings)
-                    .header(
-                            "Location",
-                            call.prefix().link(Headers.location(backfill.job()) + "/backfills/" + backfill.id()))
-                    .build();
-        }
-        if (outcome instanceof Outcome.Invalid invalid) {
-            throw ApiProblem.fields(ProblemType.INVALID_BACKFILL, invalid.problems());
-        }
-        return OutcomeMapper.of(call, outcome);
+        return switch (outcome) {
+            case Outcome.BackfillPlanned planned -> {
+                List<Instant> instants = planned.plan().instants();
+                List<String> warnings = chain ? pipelines.ofBackfill(call, job, () -> instants) : List.of();
+                yield warned(call, 200, Map.of("instants", BackfillJson.texts(instants)), warnings)
+                        .build();
+            }
+            case Outcome.BackfillStored stored -> {
+                Backfill backfill = stored.backfill();
+                List<String> warnings =
+                        chain ? pipelines.ofBackfill(call, job, () -> backfills.instants(backfill)) : List.of();
+                yield warned(call, 201, BackfillJson.shown(backfill), warnings)
+                        .header(
+                                "Location",
+                                call.prefix().link(Headers.location(backfill.job()) + "/backfills/" + backfill.id()))
+                        .build();
+            }
+            case Outcome.Invalid invalid -> throw ApiProblem.fields(ProblemType.INVALID_BACKFILL, invalid.problems());
+            default -> OutcomeMapper.of(call, outcome);
+        };
     }
 
     private static Response.ResponseBuilder warned(

@@ -168,20 +168,23 @@ public class RevisionsResource {
     }
 
     private Response saved(Call call, JobJson.Parsed parsed, Optional<Job> before, Outcome outcome) {
-        if (outcome instanceof Outcome.Saved saved) {
-            Response.ResponseBuilder answer = answers.changed(call, saved.job(), 200);
-            Headers.warn(answer, Warnings.messages(warnings(call, parsed, before, saved.job())));
-            return answer.build();
-        } else if (outcome instanceof Outcome.Repeated repeated) {
-            return answers.again(call, repeated, 200, Optional.of(parsed.definition()))
-                    .build();
-        } else if (outcome instanceof Outcome.Checked checked) {
-            List<Problem> warnings = warnings(call, parsed, before, checked.job());
-            return ValidationAnswers.valid(call, checked.job(), warnings, records.all(StoredKinds.CALENDARS))
-                    .header("Dkron-Dry-Run", "true")
-                    .build();
-        }
-        return OutcomeMapper.of(call, outcome);
+        return switch (outcome) {
+            case Outcome.Saved saved -> {
+                Response.ResponseBuilder answer = answers.changed(call, saved.job(), 200);
+                Headers.warn(answer, Warnings.messages(warnings(call, parsed, before, saved.job())));
+                yield answer.build();
+            }
+            case Outcome.Repeated repeated ->
+                answers.again(call, repeated, 200, Optional.of(parsed.definition()))
+                        .build();
+            case Outcome.Checked checked -> {
+                List<Problem> warnings = warnings(call, parsed, before, checked.job());
+                yield ValidationAnswers.valid(call, checked.job(), warnings, records.all(StoredKinds.CALENDARS))
+                        .header("Dkron-Dry-Run", "true")
+                        .build();
+            }
+            default -> OutcomeMapper.of(call, outcome);
+        };
     }
 
     /** Grants go by name and metadata, which may have been others then: each definition needs its own permission. */

@@ -65,36 +65,44 @@ public class HooksResource {
     }
 
     private static Response answer(Call call, HookReceiver.Reply reply) {
-        if (reply instanceof HookReceiver.Reply.Handled handled) {
-            HookDelivery delivery = handled.delivery();
-            return switch (delivery.result()) {
-                case STARTED, QUEUED, REPEATED, IGNORED ->
-                    call.answer(202, Json.write(delivery.json())).build();
-                case INVALID ->
-                    ProblemAnswers.of(call, ProblemType.MALFORMED, "No run was started: " + delivery.detail() + ".");
-                case SKIPPED ->
-                    handled.acceptSkipped()
-                            ? call.answer(202, Json.write(delivery.json())).build()
-                            : ProblemAnswers.of(
-                                    call, ProblemType.RUN_SKIPPED, "No run was started: " + delivery.detail() + ".");
-            };
-        }
-        if (reply instanceof HookReceiver.Reply.Throttled throttled) {
-            return Response.fromResponse(ProblemAnswers.of(
-                            call, ProblemType.TOO_MANY_DELIVERIES, "Too many deliveries. Send this one again later."))
-                    .header("Retry-After", throttled.retryAfter().toSeconds())
-                    .build();
-        }
-        if (reply instanceof HookReceiver.Reply.Failed failed) {
+        return switch (reply) {
+            case HookReceiver.Reply.Handled handled -> {
+                HookDelivery delivery = handled.delivery();
+                yield switch (delivery.result()) {
+                    case STARTED, QUEUED, REPEATED, IGNORED ->
+                        call.answer(202, Json.write(delivery.json())).build();
+                    case INVALID ->
+                        ProblemAnswers.of(
+                                call, ProblemType.MALFORMED, "No run was started: " + delivery.detail() + ".");
+                    case SKIPPED ->
+                        handled.acceptSkipped()
+                                ? call.answer(202, Json.write(delivery.json())).build()
+                                : ProblemAnswers.of(
+                                        call,
+                                        ProblemType.RUN_SKIPPED,
+                                        "No run was started: " + delivery.detail() + ".");
+                };
+            }
+            case HookReceiver.Reply.Throttled throttled ->
+                Response.fromResponse(ProblemAnswers.of(
+                                call,
+                                ProblemType.TOO_MANY_DELIVERIES,
+                                "Too many deliveries. Send this one again later."))
+                        .header("Retry-After", throttled.retryAfter().toSeconds())
+                        .build();
             // The usual advice to repeat with an Idempotency-Key does not apply: a delivery identifies itself.
-            return failed.outcome() instanceof Outcome.Unavailable
-                    ? ProblemAnswers.of(
-                            call,
-                            ProblemType.STORE_UNAVAILABLE,
-                            "The store did not confirm the delivery. Send it again.")
-                    : OutcomeMapper.of(call, failed.outcome());
-        }
-        return ProblemAnswers.of(
-                call, ProblemType.HOOK_REFUSED, "There is no such webhook, or the signature or token is wrong.");
+            case HookReceiver.Reply.Failed failed ->
+                failed.outcome() instanceof Outcome.Unavailable
+                        ? ProblemAnswers.of(
+                                call,
+                                ProblemType.STORE_UNAVAILABLE,
+                                "The store did not confirm the delivery. Send it again.")
+                        : OutcomeMapper.of(call, failed.outcome());
+            case HookReceiver.Reply.Unauthorized _ ->
+                ProblemAnswers.of(
+                        call,
+                        ProblemType.HOOK_REFUSED,
+                        "There is no such webhook, or the signature or token is wrong.");
+        };
     }
 }
