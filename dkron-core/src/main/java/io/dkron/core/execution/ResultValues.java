@@ -89,7 +89,7 @@ public record ResultValues(SortedMap<String, String> values, String fault) {
         return 1 + text.chars().limit(index).filter(c -> c == '\n').count();
     }
 
-    /** The text of a result file in any encoding of Unicode; empty if it is not text. */
+    /** The text of a result file, as {@link SavedText} reads it; empty if it is not text. */
     public static Optional<String> decode(byte[] file) {
         return SavedText.decode(file)
                 .<Optional<String>>match(Optional::of, problems -> Optional.empty())

@@ -8,9 +8,6 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.dkron.core.problem.MalformedInputException;
-import io.dkron.core.problem.Validated;
-import io.dkron.core.text.SavedText;
-import io.dkron.core.text.SavedTextReader;
 import java.io.ByteArrayOutputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
@@ -78,10 +75,14 @@ public final class Json {
      *     than white space follows the value; the message names line and column, but never quotes the text
      */
     public static Object read(byte[] text) {
+        return read(FACTORY, text);
+    }
+
+    private static Object read(JsonFactory factory, byte[] text) {
         try {
-            return only(FACTORY.createParser(text));
-        } catch (CharConversionException e) { // zero bytes at the beginning make Jackson assume UTF-32
-            throw MalformedInputException.whole("unexpected character NUL at line 1, or invalid UTF-32");
+            return only(factory.createParser(text));
+        } catch (CharConversionException e) {
+            throw JsonFaults.notUtf32();
         } catch (IOException e) {
             throw new UncheckedIOException(e); // from memory: cannot happen
         }
@@ -116,11 +117,17 @@ public final class Json {
      * @throws MalformedInputException also if the text has another encoding
      */
     public static Object readSent(byte[] text) {
-        Validated<String> decoded = SavedText.decode(text);
-        if (!decoded.problems().isEmpty()) {
-            throw new MalformedInputException(decoded.problems());
-        }
-        return read(decoded.orThrow());
+        return read(strictFactory(), text);
+    }
+
+    /**
+     * Jackson refuses invalid UTF-8 only if it keeps a table of names. Users choose these names, so each text gets a
+     * table of its own.
+     */
+    private static JsonFactory strictFactory() {
+        return FACTORY.rebuild()
+                .enable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                .build();
     }
 
     private static JsonParser parser(JsonParser parser, Names names) {
@@ -190,7 +197,7 @@ public final class Json {
 
     /** As {@link #readArray(InputStream, BiConsumer)}. */
     public static void readArray(InputStream text, Names names, BiConsumer<Integer, Object> each) {
-        try (JsonParser parser = parser(FACTORY.createParser(new SavedTextReader(text)), names)) {
+        try (JsonParser parser = parser(strictFactory().createParser(text), names)) {
             JsonToken first = parser.nextToken();
             if (first == null) {
                 throw MalformedInputException.whole("EOF: the body is empty");
@@ -207,6 +214,8 @@ public final class Json {
             }
         } catch (JsonProcessingException e) {
             throw JsonFaults.malformed(e);
+        } catch (CharConversionException e) {
+            throw JsonFaults.notUtf32();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

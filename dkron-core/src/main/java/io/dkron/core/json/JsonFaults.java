@@ -26,8 +26,17 @@ final class JsonFaults {
             return MalformedInputException.whole("unexpected EOF" + where);
         }
         String message = e.getOriginalMessage();
+        if (message.startsWith("Invalid UTF-8")) {
+            return MalformedInputException.whole(
+                    "line " + e.getLocation().getLineNr() + " is not UTF-8: save the text as UTF-8");
+        }
         String advice = advice(message);
         return MalformedInputException.whole(cause(message) + where + (advice.isEmpty() ? "" : "; " + advice));
+    }
+
+    /** Zero bytes at the beginning make Jackson assume UTF-32. */
+    static MalformedInputException notUtf32() {
+        return MalformedInputException.whole("unexpected character NUL at line 1, or invalid UTF-32");
     }
 
     /** Does not pass on Jackson's message, which may quote a secret from the text. */

@@ -1,6 +1,5 @@
 package io.dkron.core.pem;
 
-import io.dkron.core.text.SavedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -160,9 +159,9 @@ public final class PemParser {
 
     /** Undoes what editors and {@code cat} do to PEM files. The JDK would refuse them. */
     private static String text(byte[] pem) {
-        String text = SavedText.decode(pem)
-                .match(decoded -> decoded, problems -> new String(pem, StandardCharsets.ISO_8859_1));
-        return text.replace("\uFEFF", "")
+        // PEM is ASCII, so this drops only byte-order marks, the zero bytes of UTF-16, and letters in comments.
+        return new String(pem, StandardCharsets.US_ASCII)
+                .replaceAll("[\0\uFFFD]", "")
                 .replace("----------BEGIN ", "-----\n-----BEGIN ")
                 .lines()
                 .map(String::stripTrailing)

@@ -2,65 +2,32 @@ package io.dkron.core.text;
 
 import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Validated;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.List;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
-/**
- * Decodes a file or request body of unknown encoding. Accepts UTF-8, UTF-16 and UTF-32; the latter two are recognised
- * by a byte-order mark or by the zero bytes of their first character. Other encodings, such as Windows code pages,
- * cannot be told apart and are refused. Stateless.
- */
+/** Decodes a user's file: UTF-8, or the Unicode encoding that its byte-order mark names. Stateless. */
 public final class SavedText {
-    static final char MARK = '\uFEFF';
-
     private SavedText() {}
 
     /** The text without a byte-order mark; or one problem, which names the line and what to do. */
     public static Validated<String> decode(byte[] bytes) {
-        Charset charset = charset(bytes);
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        CharBuffer out = CharBuffer.allocate(bytes.length);
-        boolean whole = !charset.newDecoder()
-                .onMalformedInput(CodingErrorAction.REPORT)
-                .onUnmappableCharacter(CodingErrorAction.REPORT)
-                .decode(in, out, true)
-                .isError();
-        out.flip();
-        if (!whole) {
-            long line = 1 + out.chars().filter(c -> c == '\n').count();
-            return new Validated.Invalid<>(List.of(new Problem("", fault(line, charset))));
+        YamlUnicodeReader reader = new YamlUnicodeReader(new ByteArrayInputStream(bytes));
+        try {
+            String text = reader.readAllAsString();
+            // UTF-16 without a mark can be valid UTF-8, with a NUL beside each character.
+            boolean wide = text.chars().limit(2).anyMatch(c -> c == 0);
+            return wide ? invalid(text, '\0', "contains NUL") : new Validated.Valid<>(text);
+        } catch (IOException _) { // a decoding error, which does not tell its position
+            return invalid(new String(bytes, reader.getEncoding()), '\uFFFD', "is not " + reader.getEncoding());
         }
-        boolean marked = out.length() > 0 && out.charAt(0) == MARK;
-        return new Validated.Valid<>(
-                out.subSequence(marked ? 1 : 0, out.length()).toString());
     }
 
-    static String fault(long line, Charset charset) {
-        return "line " + line + " is not " + charset + ": save the text as UTF-8";
-    }
-
-    /** Guesses the encoding from the first character, assumed to be a byte-order mark or below U+0100. */
-    static Charset charset(byte[] bytes) {
-        int start = 0;
-        for (int i = 0; i < 4; i++) {
-            start = start << 8 | (i < bytes.length ? bytes[i] & 0xFF : 1);
-        }
-        if (start == 0x0000FEFF || start >>> 8 == 0) {
-            return Charset.forName("UTF-32BE");
-        }
-        if (start == 0xFFFE0000 || (start & 0x00FFFFFF) == 0) {
-            return Charset.forName("UTF-32LE");
-        }
-        if (start >>> 16 == 0xFEFF || start >>> 24 == 0) {
-            return StandardCharsets.UTF_16BE;
-        }
-        if (start >>> 16 == 0xFFFE || (start >>> 16 & 0xFF) == 0) {
-            return StandardCharsets.UTF_16LE;
-        }
-        return StandardCharsets.UTF_8;
+    private static Validated<String> invalid(String text, char wrong, String fault) {
+        long line = 1
+                + text.chars().takeWhile(c -> c != wrong).filter(c -> c == '\n').count();
+        return new Validated.Invalid<>(
+                List.of(new Problem("", "line " + line + " " + fault + ": save the text as UTF-8")));
     }
 }

@@ -40,12 +40,18 @@ class JsonTest {
                 .isInstanceOf(MalformedInputException.class)
                 .hasMessageContaining(message)
                 .hasMessageNotContaining("s3cret");
+        assertThatThrownBy(() -> Json.readSent(utf8(text)))
+                .isInstanceOf(MalformedInputException.class)
+                .hasMessageContaining(message)
+                .hasMessageNotContaining("s3cret");
     }
 
     @ParameterizedTest(name = "{index}")
     @ValueSource(strings = {"[\0\0\0\"a: b\"]", "\0\0\0[\0", "\0[\0\0", "\0\0[\0"})
     void bytesThatOnlyBeginLikeUtf32AreMalformed(String text) {
         assertThatThrownBy(() -> Json.read(utf8(text))).isInstanceOf(MalformedInputException.class);
+        assertThatThrownBy(() -> Json.readArray(new ByteArrayInputStream(utf8(text)), (index, element) -> {}))
+                .isInstanceOf(MalformedInputException.class);
     }
 
     @ParameterizedTest

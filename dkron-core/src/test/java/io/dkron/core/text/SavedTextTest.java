@@ -15,12 +15,17 @@ class SavedTextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void aTextIsReadInEachUnicodeEncodingWithAndWithoutAMark(String charset) {
-        Charset saved = Charset.forName(charset);
-
-        assertThat(SavedText.decode(TEXT.getBytes(saved)).orThrow()).isEqualTo(TEXT);
-        assertThat(SavedText.decode(("\uFEFF" + TEXT).getBytes(saved)).orThrow())
+    void aTextIsReadInTheEncodingOfItsMark(String charset) {
+        assertThat(SavedText.decode(("\uFEFF" + TEXT).getBytes(Charset.forName(charset)))
+                        .orThrow())
                 .isEqualTo(TEXT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void aWideEncodingWithoutAMarkIsRefused(String charset) {
+        assertThat(SavedText.decode("secret".getBytes(Charset.forName(charset))).problems())
+                .containsExactly(new Problem("", "line 1 contains NUL: save the text as UTF-8"));
     }
 
     @ParameterizedTest

@@ -3,7 +3,6 @@ package io.dkron.server.access;
 import io.dkron.core.access.Account;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
-import io.dkron.core.problem.Validated;
 import io.dkron.core.text.SavedText;
 import io.dkron.server.oidc.OidcLogin;
 import io.dkron.server.oidc.OidcLoginFactory;
@@ -53,8 +52,11 @@ public final class AccessFactory {
             return settings.string(Setting.PASSWORD);
         }
         try {
-            Validated<String> text = SavedText.decode(Files.readAllBytes(file.get()));
-            String password = text.orThrow().replaceFirst("\\R\\z", "");
+            String text = SavedText.decode(Files.readAllBytes(file.get())).match(read -> read, problems -> {
+                throw new IllegalStateException("http-password-file " + file.get() + ": "
+                        + problems.getFirst().message());
+            });
+            String password = text.replaceFirst("\\R\\z", "");
             if (password.isEmpty()) {
                 throw new IllegalStateException("http-password-file " + file.get() + " is empty");
             }

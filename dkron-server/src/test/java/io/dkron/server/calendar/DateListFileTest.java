@@ -52,9 +52,11 @@ class DateListFileTest {
     }
 
     @Test
-    void theEncodingDoesNotMatter() {
-        String text = "Dreikönig;06.01.2027\r\nNoël;25.12.2027";
-        assertThat(read(text.getBytes(ISO_8859_1)).calendar().fields()).containsEntry("days", DAYS);
+    void unicodeIsReadAndACodePageIsRefusedWithItsLine() {
+        String text = "Epiphany;06.01.2027\r\nNoël;25.12.2027";
+        assertThatThrownBy(() -> read(text.getBytes(ISO_8859_1)))
+                .isInstanceOf(InvalidInputException.class)
+                .hasMessageContaining("line 2 is not UTF-8: save the text as UTF-8");
         assertThat(read(text.getBytes(UTF_16)).calendar().fields()).containsEntry("days", DAYS);
     }
 

@@ -137,7 +137,8 @@ class ArrowsIT {
                         "javax.crypto..",
                         "javax.net.ssl..",
                         "com.fasterxml.jackson.core..",
-                        "com.google.re2j..")
+                        "com.google.re2j..",
+                        "org.snakeyaml.engine..")
                 .check(all);
     }
 
