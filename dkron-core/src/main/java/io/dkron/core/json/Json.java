@@ -7,13 +7,16 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
 import io.dkron.core.problem.MalformedInputException;
-import java.io.ByteArrayOutputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,6 +68,14 @@ public final class Json {
                     FACTORY.streamReadConstraints().rebuild().maxNameLength(100).build())
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .build();
+
+    private static final DefaultIndenter INDENTER = new DefaultIndenter("    ", "\n");
+    private static final DefaultPrettyPrinter PRETTY = new DefaultPrettyPrinter(Separators.createDefaultInstance()
+                    .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                    .withObjectEmptySeparator("")
+                    .withArrayEmptySeparator(""))
+            .withObjectIndenter(INDENTER)
+            .withArrayIndenter(INDENTER);
 
     private Json() {}
 
@@ -282,20 +293,22 @@ public final class Json {
         return out.take();
     }
 
-    /** Indents compact, valid JSON by four spaces, one value per line, as Go does. */
-    public static byte[] pretty(byte[] compact) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(compact.length * 2);
-        try (OutputStream indenting = indenting(out)) {
-            indenting.write(compact);
+    /** As {@link #writer}, but indents by four spaces, one value per line, as Go does. */
+    public static JsonOut prettyWriter(OutputStream out) {
+        try {
+            return new JsonOut(FACTORY.createGenerator(out).setPrettyPrinter(PRETTY.createInstance()));
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // to memory: cannot happen
+            throw new UncheckedIOException(e);
         }
-        return out.toByteArray();
     }
 
-    /** As {@link #pretty(byte[])}, as a stream. Closing it does not close {@code out}. */
-    public static OutputStream indenting(OutputStream out) {
-        return new IndentingStream(out);
+    /** Indents compact, valid JSON as {@link #prettyWriter} does. */
+    public static byte[] pretty(byte[] compact) {
+        ByteCollector out = new ByteCollector();
+        try (JsonOut json = prettyWriter(out)) {
+            json.raw(new String(compact, StandardCharsets.UTF_8));
+        }
+        return out.take();
     }
 
     private static Object value(JsonParser parser) throws IOException {

@@ -1,6 +1,9 @@
 package io.dkron.core.json;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.dkron.core.time.Rfc3339;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,11 +15,20 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Writes one compact JSON text in UTF-8. Throws {@link UncheckedIOException} if the underlying stream fails. The caller
+ * Writes one JSON text in UTF-8. Throws {@link UncheckedIOException} if the underlying stream fails. The caller
  * must write a name before each value of an object. Not thread-safe.
  */
 public final class JsonOut implements AutoCloseable {
     private static final String ZERO_TIME = Rfc3339.format(Rfc3339.ZERO);
+
+    /** Reads our own output, which wraps users' values and may therefore exceed the limits for input. */
+    private static final JsonFactory OWN = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .maxNameLength(Integer.MAX_VALUE)
+                    .build())
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build();
 
     private final JsonGenerator json;
     private final byte[] time = new byte[Rfc3339.MOST_BYTES];
@@ -110,7 +122,21 @@ public final class JsonOut implements AutoCloseable {
 
     /** Writes text that is already compact, valid JSON. */
     public JsonOut raw(String compact) {
-        return step(JsonGenerator::writeRawValue, compact);
+        return json.getPrettyPrinter() == null
+                ? step(JsonGenerator::writeRawValue, compact)
+                : step(JsonOut::copy, compact);
+    }
+
+    private static void copy(JsonGenerator json, String compact) throws IOException {
+        try (JsonParser parser = OWN.createParser(compact)) {
+            while (parser.nextToken() != null) {
+                if (parser.currentToken().isNumeric()) {
+                    json.writeNumber(parser.getText()); // keeps the spelling, as in 0.20 or 1e400
+                } else {
+                    json.copyCurrentEvent(parser);
+                }
+            }
+        }
     }
 
     public JsonOut text(String name, String value) {

@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dkron.core.problem.MalformedInputException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -130,17 +131,30 @@ class JsonTest {
     }
 
     @Test
-    void indentingDoesNotDependOnHowATextIsCut() throws IOException {
-        byte[] compact = utf8("[{\"a\":[],\"b\":{},\"c\":[1,{\"d\":\"x{,:\\\\\\\"]é\"}],\"e\":null},[[]],\"\"]");
-        byte[] pretty = Json.pretty(compact);
-        for (int size = 1; size < compact.length; size++) {
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
-            OutputStream indenting = Json.indenting(out);
-            for (int at = 0; at < compact.length; at += size) {
-                indenting.write(compact, at, Math.min(size, compact.length - at));
-            }
-            assertThat(out.toByteArray()).as("pieces of %d", size).isEqualTo(pretty);
+    void prettyChangesNothingButWhiteSpace() {
+        String deep = "[".repeat(Json.MAX_DEPTH + 2) + "]".repeat(Json.MAX_DEPTH + 2);
+        String compact =
+                "{\"😀\":[0.20,1e400,-0,1795509644122149251],\"a\":\"é😀\\u001F\\n\\\\/<\",\"a\":" + deep + "}";
+
+        assertThat(new String(Json.pretty(utf8(compact)), StandardCharsets.UTF_8).replaceAll("[ \n]", ""))
+                .isEqualTo(compact);
+    }
+
+    @Test
+    void aPrettyWriterIndentsRawValuesInTheirPlace() {
+        Consumer<JsonOut> content = json -> json.startArray()
+                .raw("{\"a\":[],\"b\":[1,{}]}")
+                .time(Instant.EPOCH)
+                .base64(new byte[100])
+                .decimal(0.2)
+                .value(Map.of("c", Json.NULL))
+                .endArray();
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (JsonOut json = Json.prettyWriter(out)) {
+            content.accept(json);
         }
+
+        assertThat(out.toByteArray()).isEqualTo(Json.pretty(Json.render(content)));
     }
 
     private static byte[] utf8(String text) {

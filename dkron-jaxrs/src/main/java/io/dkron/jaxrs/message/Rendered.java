@@ -15,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,8 @@ public final class Rendered {
      */
     public static Response.ResponseBuilder sent(Call call, Consumer<JsonOut> content) {
         return written(call, out -> {
-            JsonOut json = Json.writer(out); // closing it would write the brackets that are still open
+            // No try-with-resources: closing it after a failure would write the brackets that are still open.
+            JsonOut json = call.pretty() ? Json.prettyWriter(out) : Json.writer(out);
             content.accept(json);
             json.close();
         });
@@ -48,7 +50,7 @@ public final class Rendered {
     private static Response.ResponseBuilder written(Call call, StreamingOutput content) {
         return call.ok(out -> {
             try {
-                content.write(call.pretty() ? Json.indenting(out) : out);
+                content.write(out);
             } catch (UncheckedIOException e) {
                 throw e.getCause(); // the client has gone
             }
@@ -57,6 +59,13 @@ public final class Rendered {
 
     /** The jobs as an array; a long one is streamed. @param shown writes a job as the caller may see it */
     public static Response.ResponseBuilder jobs(Call call, List<CatalogJob> jobs, Function<CatalogJob, byte[]> shown) {
+        if (jobs.size() >= STREAMED_FROM && call.pretty()) {
+            return sent(call, json -> {
+                json.startArray();
+                jobs.forEach(job -> json.raw(new String(shown.apply(job), StandardCharsets.UTF_8)));
+                json.endArray();
+            });
+        }
         if (jobs.size() >= STREAMED_FROM) {
             return written(call, out -> write(out, jobs, shown));
         }
