@@ -7,19 +7,16 @@ import io.dkron.core.config.AgentKey;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.MethodDescriptor;
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -28,10 +25,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -164,21 +163,26 @@ final class ClusterTls {
 
     /** For a server's socket. */
     SslContext server() {
-        return context(SslContextBuilder.forServer(certificates.identity()).clientAuth(ClientAuth.REQUIRE));
+        return context(false, ClientAuth.REQUIRE);
     }
 
     /** For connections to servers. */
     SslContext client() {
-        return context(SslContextBuilder.forClient().keyManager(certificates.identity()));
+        return context(true, ClientAuth.NONE);
     }
 
-    private SslContext context(SslContextBuilder builder) {
-        // Only version 1.3 hides the certificates from those who listen.
-        builder.trustManager(new SameCluster(certificates)).protocols("TLSv1.3");
+    /** Netty's builder would load Bouncy Castle's whole provider, which costs each start half a second. */
+    private SslContext context(boolean client, ClientAuth clientAuth) {
         try {
-            return GrpcSslContexts.configure(builder, SslProvider.JDK).build();
-        } catch (SSLException e) {
-            throw new UncheckedIOException("TLS with the cluster's key: " + e.getMessage(), e);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(
+                    new KeyManager[] {certificates.identity()},
+                    new TrustManager[] {new SameCluster(certificates)},
+                    null);
+            // Only version 1.3 hides the certificates from those who listen.
+            return TlsFiles.forGrpc(context, client, clientAuth, "TLSv1.3");
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("TLS with the cluster's key: " + e.getMessage(), e);
         }
     }
 

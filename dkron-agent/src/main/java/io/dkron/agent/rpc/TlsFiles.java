@@ -90,28 +90,29 @@ public final class TlsFiles {
 
     /** For a server's socket. */
     SslContext server() {
-        return context(false, paths.clientsToo() ? ClientAuth.REQUIRE : ClientAuth.NONE);
+        return forGrpc(tls.context(), false, paths.clientsToo() ? ClientAuth.REQUIRE : ClientAuth.NONE);
     }
 
     /** For connections to servers. */
     SslContext client() {
-        return context(true, ClientAuth.NONE);
+        return forGrpc(tls.context(), true, ClientAuth.NONE);
     }
 
-    private SslContext context(boolean client, ClientAuth clientAuth) {
+    /** @param protocols the versions of TLS; Netty's default if there are none */
+    static SslContext forGrpc(SSLContext context, boolean client, ClientAuth clientAuth, String... protocols) {
         ApplicationProtocolConfig http2 = new ApplicationProtocolConfig(
                 ApplicationProtocolConfig.Protocol.ALPN,
                 ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
                 ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                 ApplicationProtocolNames.HTTP_2);
         return new JdkSslContext(
-                tls.context(),
+                context,
                 client,
                 Http2SecurityUtil.CIPHERS,
                 SupportedCipherSuiteFilter.INSTANCE,
                 http2,
                 clientAuth,
-                null,
+                protocols.length == 0 ? null : protocols,
                 false);
     }
 }
