@@ -80,6 +80,7 @@
         <!-- The one version table: libraries. -->
         <version.angus-mail>2.0.5</version.angus-mail>
         <version.aws>2.61.10</version.aws>
+        <version.bouncycastle>1.87</version.bouncycastle>
         <version.cron-utils>9.2.1</version.cron-utils>
         <version.curator>5.9.0</version.curator>
         <version.dagre>0.8.4</version.dagre>
@@ -324,6 +325,11 @@
                 <groupId>com.google.protobuf</groupId>
                 <artifactId>protobuf-java-util</artifactId>
                 <version>${version.protobuf}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.bouncycastle</groupId>
+                <artifactId>bcpkix-jdk18on</artifactId>
+                <version>${version.bouncycastle}</version>
             </dependency>
             <dependency>
                 <groupId>com.google.re2j</groupId>

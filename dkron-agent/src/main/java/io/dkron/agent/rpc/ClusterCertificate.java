@@ -97,7 +97,10 @@ final class ClusterCertificate {
         return keys;
     }
 
-    /** RFC 5280 and RFC 8410, as short as they allow. */
+    /**
+     * RFC 5280 and RFC 8410, as short as they allow. Bouncy Castle's builder would add 0.4 s to an agent's start of
+     * 1.7 s, since the JVM verifies its signed jars and cannot keep their classes in the class-data archive.
+     */
     private static X509Certificate certificate(KeyPair keys) throws GeneralSecurityException {
         byte[] name = der(SEQUENCE, der(SET, der(SEQUENCE, COMMON_NAME, der(TEXT, ascii("dkron cluster key")))));
         byte[] always = der(SEQUENCE, der(TIME, ascii("20000101000000Z")), der(TIME, ascii("99991231235959Z")));

@@ -59,7 +59,8 @@ class PemTest {
                 .hasMessageNotContaining("c2VjcmV0");
         Files.writeString(file, "-----BEGIN RSA PRIVATE KEY-----\nMAkCAQEEBHNlY3I=\n-----END RSA PRIVATE KEY-----\n");
         assertThatThrownBy(() -> Pem.key(file))
-                .hasMessageStartingWith(file + ": holds a private key of an unknown kind");
+                .hasMessageStartingWith(
+                        file + ": holds \"RSA PRIVATE KEY\", which is encrypted, damaged or of an unknown kind");
         Files.writeString(file, "nothing");
         assertThatThrownBy(() -> Pem.key(file)).hasMessageStartingWith(file + ": holds no private key in PEM form");
     }

@@ -55,7 +55,7 @@ class PemParserTest {
 
         assertThatThrownBy(() -> PemParser.privateKey(pem))
                 .isInstanceOf(InvalidKeySpecException.class)
-                .hasMessageContaining("not valid base64");
+                .hasMessageContainingAll("PRIVATE KEY", "damaged");
     }
 
     @Test

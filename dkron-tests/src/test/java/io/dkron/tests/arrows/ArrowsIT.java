@@ -138,6 +138,7 @@ class ArrowsIT {
                         "javax.net.ssl..",
                         "com.fasterxml.jackson.core..",
                         "com.google.re2j..",
+                        "org.bouncycastle..",
                         "org.snakeyaml.engine..")
                 .check(all);
     }
