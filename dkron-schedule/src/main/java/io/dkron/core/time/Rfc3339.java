@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
  * Instants as RFC 3339 text, formatted as in Go: in UTC with {@code Z}, and up to 9 fraction digits without trailing
  * zeros.
  *
- * <p>{@code java.time} prints fractions in groups of three digits: {@code …:44.136449310Z} instead of
- * {@code …:44.13644931Z}. Some clients of Dkron compare times as text. Stateless, safe from any thread.
+ * <p>Some clients of Dkron compare times as text. {@code DateTimeFormatter} can give the same texts, but makes writing
+ * a job a third slower (2.7 instead of 2.0 µs), and reading a stored one twice as slow. Stateless, safe from any
+ * thread.
  */
 public final class Rfc3339 {
     /** Go's zero time, {@code 0001-01-01T00:00:00Z}; means "none" in fields that cannot be null. */
