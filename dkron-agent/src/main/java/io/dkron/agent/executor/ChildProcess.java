@@ -116,6 +116,9 @@ final class ChildProcess {
             return;
         }
         byte[] bytes = Files.readAllBytes(file);
+        if (ResultValues.decode(bytes).isEmpty() && new String(bytes, StandardCharsets.ISO_8859_1).contains("\0")) {
+            return; // UTF-16 without a mark, of which a code page would keep only ASCII; the run fails for its result
+        }
         ByteArrayOutputStream converted = new ByteArrayOutputStream();
         try (OutputStream decoder = codePage.get().decoder(converted::writeBytes)) {
             decoder.write(bytes);
