@@ -47,6 +47,11 @@
             <artifactId>dkron-core</artifactId>
             <type>test-jar</type>
         </dependency>
+        <dependency>
+            <groupId>org.rocksdb</groupId>
+            <artifactId>rocksdbjni</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>

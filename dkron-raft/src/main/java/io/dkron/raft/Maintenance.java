@@ -152,7 +152,7 @@ final class Maintenance {
         if (bytes <= MIN_LOG_LIMIT) {
             return;
         }
-        if (!member.isAlone() && bytes <= Math.min(MAX_LOG_LIMIT, store.liveSize() / 2)) {
+        if (!member.isAlone() && bytes <= Math.min(MAX_LOG_LIMIT, store.size() / 2)) {
             return;
         }
         Optional<SnapshotReference> mark = member.mark();

@@ -52,7 +52,7 @@ public final class RaftReplicaReader implements ReplicaReader {
         return membership.members().size() > 1 || membership.phase() == Phase.GONE || membership.phase() == Phase.VOID;
     }
 
-    /** The only trace of a kill in releases without a {@link RunningMarker}. Opening a store creates the file empty. */
+    /** The only trace of a kill in releases without a {@link RunningMarker}. Their commands can leave the file empty. */
     private static boolean hasRedoRecords(Path dataDir) throws IOException {
         Path redo = dataDir.resolve("store/dkron.redo");
         return Files.exists(redo) && Files.size(redo) > 0;

@@ -258,7 +258,9 @@ final class ServerLifecycle {
                     && RaftMembershipFile.peek(parts.settings().folder())
                             .filter(known -> known.phase().isOut())
                             .isPresent();
-            StoreStateMachine opened = new StoreStateMachine(parts.store().get(), parts.listeners());
+            LocalStore store = parts.store().get();
+            store.upgrade();
+            StoreStateMachine opened = new StoreStateMachine(store, parts.listeners());
             serverState.machine(Optional.of(opened)); // listeners read the store as soon as they are told
             try {
                 opened.replaced();

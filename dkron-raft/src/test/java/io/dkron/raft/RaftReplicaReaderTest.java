@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jgroups.protocols.raft.LogEntries;
 import org.jgroups.protocols.raft.LogEntry;
 import org.junit.jupiter.api.Test;
@@ -30,14 +31,14 @@ class RaftReplicaReaderTest extends SeveralServers {
 
     @ParameterizedTest
     @ValueSource(strings = {"whole", "short", "damaged", "missing"})
-    void theLogSuppliesWhatTheRedoFileLacks(String state) throws IOException {
+    void theLogSuppliesWhatTheStoreLacks(String state) throws IOException {
         Path data = killedAfter("a", "b", "c");
-        Path redo = data.resolve("store/dkron.redo");
-        byte[] bytes = Files.readAllBytes(redo);
+        Path unforced = storeLog(data);
+        byte[] bytes = Files.readAllBytes(unforced);
         switch (state) {
-            case "short" -> Files.write(redo, Arrays.copyOf(bytes, bytes.length / 2));
-            case "damaged" -> damage(redo);
-            case "missing" -> Files.delete(redo);
+            case "short" -> Files.write(unforced, Arrays.copyOf(bytes, bytes.length / 2));
+            case "damaged" -> damage(unforced);
+            case "missing" -> Files.delete(unforced);
             default -> assertThat(bytes).isNotEmpty();
         }
 
@@ -47,7 +48,7 @@ class RaftReplicaReaderTest extends SeveralServers {
     @Test
     void anIncompleteLastWriteIsSkippedAndNothingIsChanged() throws IOException {
         Path data = killedAfter("a", "b", "torn");
-        Files.delete(data.resolve("store/dkron.redo"));
+        Files.delete(storeLog(data));
         Path segment = data.resolve(SEGMENT);
         byte[] torn = Arrays.copyOf(Files.readAllBytes(segment), (int) Files.size(segment) - 3);
         Files.write(segment, torn);
@@ -115,7 +116,7 @@ class RaftReplicaReaderTest extends SeveralServers {
         await().atMost(TIMEOUT).until(() -> server.told.stream().anyMatch(told -> told.startsWith("follow s")));
     }
 
-    /** The files of a server that has these keys in its log and its redo file, but not in its store file. */
+    /** The files of a server that has these keys in its log, and unforced in its store. */
     private Path killedAfter(String... keys) throws IOException {
         Path running = folder.resolve("running");
         Path killed = folder.resolve("killed");
@@ -128,9 +129,19 @@ class RaftReplicaReaderTest extends SeveralServers {
                 log.append(index, LogEntries.create(new LogEntry(1, BatchCodec.write(batch))));
                 store.apply(index, batch);
             }
+            new RunningMarker(running.resolve("raft")).leaderKnown();
             Copies.folder(running, killed);
         }
         return killed;
+    }
+
+    /** RocksDB's newest log. */
+    private static Path storeLog(Path data) throws IOException {
+        try (Stream<Path> files = Files.list(data.resolve("store/rocksdb-a"))) {
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .max(Path::compareTo)
+                    .orElseThrow();
+        }
     }
 
     private static void damage(Path file) throws IOException {

@@ -4,7 +4,6 @@ import io.dkron.agent.gossip.Peer;
 import io.dkron.agent.rpc.RpcClients;
 import io.dkron.agent.rpc.RpcServer;
 import io.dkron.connectors.embedded.EmbeddedStore;
-import io.dkron.connectors.embedded.EngineType;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.store.Batch;
@@ -186,9 +185,7 @@ final class TestServer implements AutoCloseable {
     }
 
     private LocalStore open() {
-        // By the name, so that each cluster has both engines.
-        EngineType engine = name.charAt(name.length() - 1) % 2 == 0 ? EngineType.MVSTORE : EngineType.ROCKSDB;
-        EmbeddedStore opened = EmbeddedStore.open(data.resolve("store"), fsync, Duration.ofSeconds(5), engine);
+        EmbeddedStore opened = EmbeddedStore.open(data.resolve("store"), fsync, Duration.ofSeconds(5));
         local = Optional.of(opened);
         return disk.apply(opened);
     }

@@ -187,8 +187,7 @@ public final class ServerFactory implements AutoCloseable {
                 settings.string(Setting.BACKEND_ENDPOINT),
                 directory.toString(),
                 settings.bool(Setting.FSYNC),
-                settings.duration(Setting.BACKEND_TIMEOUT),
-                settings.bool(Setting.HOLD_FEATURES));
+                settings.duration(Setting.BACKEND_TIMEOUT));
     }
 
     @Override

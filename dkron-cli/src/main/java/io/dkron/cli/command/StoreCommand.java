@@ -32,13 +32,8 @@ import picocli.CommandLine.Spec;
 /** {@code dkron store}: operations on a whole store. Only {@code accept-rollback} needs a running server. */
 @Command(
         name = "store",
-        description = "Check a store, copy it to another one, change its engine, or accept one that went back in time.",
-        subcommands = {
-            StoreCommand.Check.class,
-            StoreCommand.Migrate.class,
-            StoreConvertCommand.class,
-            StoreCommand.AcceptRollback.class
-        })
+        description = "Check a store, copy it to another one, or accept one that went back in time.",
+        subcommands = {StoreCommand.Check.class, StoreCommand.Migrate.class, StoreCommand.AcceptRollback.class})
 final class StoreCommand implements Callable<Integer> {
     private static final Logger QUIET = Logger.getLogger("io.dkron");
     private static final String ADDRESS = "BACKEND://[USER@]MACHINE[,MACHINE...]/KEYSPACE[?tls=true&ca-file=PATH&...],"

@@ -92,10 +92,13 @@ public interface LocalStore extends Store {
     /** The size on disk, in bytes. */
     long size();
 
-    /** An estimate of how much of that is in use, in bytes. */
-    default long liveSize() {
-        return size();
-    }
+    /**
+     * Converts files of an older format, which can be read but not written. A server calls it at its start, since that
+     * can take longer than a write may wait.
+     *
+     * @throws StoreException if that fails; no data are lost, and it can be called again
+     */
+    default void upgrade() {}
 
     /**
      * Writes a consistent image of all entries. Commits can continue meanwhile.

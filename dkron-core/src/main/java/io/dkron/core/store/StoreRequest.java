@@ -18,7 +18,6 @@ import java.util.Objects;
  * @param dataDir the node's data directory, for the embedded store
  * @param fsync whether the embedded store forces each commit to disk
  * @param timeout maximum duration of a call
- * @param holdFeatures whether a new store must have a form that older releases can open
  */
 public record StoreRequest(
         String backend,
@@ -31,8 +30,7 @@ public record StoreRequest(
         String endpoint,
         String dataDir,
         boolean fsync,
-        Duration timeout,
-        boolean holdFeatures) {
+        Duration timeout) {
     public StoreRequest {
         Objects.requireNonNull(backend, "backend");
         Objects.requireNonNull(keyspace, "keyspace");
@@ -44,22 +42,6 @@ public record StoreRequest(
         Objects.requireNonNull(dataDir, "dataDir");
         Objects.requireNonNull(timeout, "timeout");
         machines = List.copyOf(machines);
-    }
-
-    /** A request that does not hold features. */
-    public StoreRequest(
-            String backend,
-            List<String> machines,
-            String keyspace,
-            String username,
-            String password,
-            Tls tls,
-            String region,
-            String endpoint,
-            String dataDir,
-            boolean fsync,
-            Duration timeout) {
-        this(backend, machines, keyspace, username, password, tls, region, endpoint, dataDir, fsync, timeout, false);
     }
 
     /**

@@ -12,14 +12,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code dkron store migrate}, {@code convert} and {@code check} on data directories of released versions. */
+/** {@code dkron store migrate} and {@code check}, and the conversion to RocksDB, on data directories of released versions. */
 class StoreCommandsIT {
     private static final String JOBS = "dkron/jobs/";
 
@@ -44,24 +47,34 @@ class StoreCommandsIT {
     }
 
     @Test
-    void aConvertedServerHasItsJobsAndAWrongRequestChangesNothing() throws IOException {
-        Path data = unpack("format-5-tasks", "one");
-        assertRefused(Command.attempt(dkron, "store", "convert", "--to=rocksdb", base + "/none"), "no store");
-        assertRefused(Command.attempt(dkron, "store", "convert", "--to=sqlite", data.toString()), "rocksdb or mvstore");
-        try (EmbeddedStore running = open(data)) {
-            assertRefused(Command.attempt(dkron, "store", "convert", "--to=rocksdb", data.toString()), "in use");
-            assertThat(running.engine()).isEqualTo("mvstore");
+    void commandsLeaveAnMvStoreFileAsItIsAndAServerConvertsIt() throws IOException {
+        Path data = unpack("format-5-killed", "one");
+        Map<Path, Integer> released = checksums(data);
+        List<String> jobs = jobs(data);
+
+        Command.run(dkron, "store", "check", "embedded:" + data);
+        assertThat(migrate(data, target()).exit()).isZero();
+        assertThat(checksums(data)).isEqualTo(released);
+        try (EmbeddedStore _ = open(data)) {
+            assertRefused(Command.attempt(dkron, "store", "check", "embedded:" + data), "in use");
         }
 
-        assertThat(Command.run(dkron, "store", "convert", "--to=rocksdb", data.toString()))
-                .contains("from mvstore to rocksdb");
-
-        assertThat(data.resolve("store/rocksdb-a")).isNotEmptyDirectory();
-        assertCopied(data, "format-5-tasks", "one");
-        try (EmbeddedStore running = open(data)) {
-            assertRefused(Command.attempt(dkron, "store", "convert", "--to=mvstore", data.toString()), "in use");
-            assertThat(running.engine()).isEqualTo("rocksdb");
+        try (InProcessServer server = new InProcessServer("one", Claims.network() + 1, data, Map.of())) {
+            server.ready();
+            assertThat(data.resolve("store/rocksdb-a")).isNotEmptyDirectory();
+            assertRefused(Command.attempt(dkron, "store", "check", "embedded:" + data), "in use");
         }
+        assertThat(jobs(data)).isNotEmpty().containsAll(jobs);
+    }
+
+    private static Map<Path, Integer> checksums(Path data) throws IOException {
+        Map<Path, Integer> sums = new TreeMap<>();
+        try (Stream<Path> files = Files.list(data.resolve("store"))) {
+            for (Path file : files.toList()) {
+                sums.put(file, Arrays.hashCode(Files.readAllBytes(file)));
+            }
+        }
+        return sums;
     }
 
     @ParameterizedTest
@@ -75,22 +88,18 @@ class StoreCommandsIT {
         "format-5-killed,one",
         "format-5-holidays,one",
         "format-5-tasks,one",
-        "format-5-tasks,s3",
-        "format-5-rocksdb,one",
-        "format-5-rocksdb,s2"
+        "format-5-tasks,s3"
     })
-    void releasedDataConvertAndConvertBackWithEqualContents(String format, String name) throws IOException {
+    void releasedDataAreConvertedWithEqualContents(String format, String name) throws IOException {
         Path data = unpack(format, name);
         byte[] released = image(data);
 
-        for (String engine :
-                format.endsWith("rocksdb") ? List.of("mvstore", "rocksdb") : List.of("rocksdb", "mvstore")) {
-            try (EmbeddedStore store = open(data)) {
-                store.convert(engine);
-                assertThat(store.engine()).isEqualTo(engine);
-            }
-            assertThat(image(data)).isEqualTo(released);
+        try (EmbeddedStore store = open(data)) {
+            store.upgrade();
         }
+
+        assertThat(data.resolve("store/rocksdb-a")).isNotEmptyDirectory();
+        assertThat(image(data)).isEqualTo(released);
     }
 
     private static byte[] image(Path data) throws IOException {

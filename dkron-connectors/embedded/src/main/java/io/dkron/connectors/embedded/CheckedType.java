@@ -2,11 +2,10 @@ package io.dkron.connectors.embedded;
 
 import java.nio.ByteBuffer;
 import org.h2.mvstore.DataUtils;
-import org.h2.mvstore.WriteBuffer;
 import org.h2.mvstore.type.BasicDataType;
 
 /** A data type of MVStore whose values begin with their length. Checks the length before memory is allocated. */
-final class CheckedType<T> extends BasicDataType<T> {
+final class CheckedType<T> extends ReadOnlyType<T> {
     private final BasicDataType<T> type;
 
     CheckedType(BasicDataType<T> type) {
@@ -21,11 +20,6 @@ final class CheckedType<T> extends BasicDataType<T> {
     @Override
     public int getMemory(T value) {
         return type.getMemory(value);
-    }
-
-    @Override
-    public void write(WriteBuffer buff, T value) {
-        type.write(buff, value);
     }
 
     @Override

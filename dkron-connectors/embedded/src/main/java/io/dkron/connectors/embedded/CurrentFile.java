@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.util.function.Function;
 
 /**
- * The file that a store currently uses. Opens it again after a disk error, and replaces it by a fetched one. Safe for
- * many threads.
+ * The file that a store currently uses. Opens it again after a disk error, and replaces it by a fetched or
+ * converted one. Safe for many threads.
  */
 final class CurrentFile {
     private static final System.Logger LOG = System.getLogger(CurrentFile.class.getName());
     /**
-     * Minimum time between two attempts to open the file. Each attempt reads all of it, so not every caller may try
+     * Minimum time between two attempts to open the file. Each attempt reads its log, so not every caller may try
      * while the disk fails.
      */
     private static final long OPEN_EVERY_NANOS = Duration.ofMillis(500).toNanos();
@@ -68,6 +68,31 @@ final class CurrentFile {
             }
             return file;
         }
+    }
+
+    /** Converts an MVStore file first. If that fails, the file is unchanged and can still be read. */
+    RocksEngine writable() {
+        if (usable() instanceof RocksEngine rocks) {
+            return rocks;
+        }
+        synchronized (opening) {
+            if (usable() instanceof MvStoreFile old) { // unless another thread was first
+                convert(old);
+            }
+            return (RocksEngine) usable();
+        }
+    }
+
+    private void convert(MvStoreFile old) {
+        directory.deleteUnused(); // what an interrupted conversion has left counts as free space
+        try {
+            StoreConverter.copy(old, directory, directory.freeBytes());
+            replaceBy(directory.fetched());
+        } catch (IOException | RuntimeException e) {
+            directory.deleteUnused();
+            throw directory.explain(e);
+        }
+        LOG.log(System.Logger.Level.INFO, "store converted file={0}", directory.file());
     }
 
     private StoreEngine openedAgain() {

@@ -22,8 +22,7 @@ final class DamageChecker {
     /** The pause after a pass is so many times as long as the pass. */
     private static final int PAUSE_FACTOR = 20;
 
-    private record Pass(
-            StoreEngine engine, StoreEngine.Check check, long begun, Optional<StoreException> knownDamage) {}
+    private record Pass(RocksEngine engine, RocksCheck check, long begun, Optional<StoreException> knownDamage) {}
 
     private final StoreDirectory directory;
     private Optional<Pass> pass = Optional.empty();
@@ -34,7 +33,7 @@ final class DamageChecker {
         due = now + FIRST_PAUSE;
     }
 
-    synchronized void stepIfDue(StoreEngine engine, long now) {
+    synchronized void stepIfDue(RocksEngine engine, long now) {
         if (now - due < 0) {
             return;
         }

@@ -23,10 +23,6 @@ public final class EmbeddedConnector implements Connector {
         if (request.dataDir().isEmpty() && request.machines().size() == 1) {
             return BoltStore.open(Path.of(request.machines().get(0)), request.keyspace());
         }
-        return EmbeddedStore.open(
-                Path.of(request.dataDir(), "store"),
-                request.fsync(),
-                request.timeout(),
-                request.holdFeatures() ? EngineType.MVSTORE : EngineType.ROCKSDB);
+        return EmbeddedStore.open(Path.of(request.dataDir(), "store"), request.fsync(), request.timeout());
     }
 }

@@ -3,7 +3,6 @@ package io.dkron.connectors.embedded;
 import io.dkron.connectors.embedded.GroupCommit.Pending;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
-import io.dkron.core.store.ConvertibleStore;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.Health;
 import io.dkron.core.store.Keys;
@@ -22,17 +21,18 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Stores data on this machine, in one of the {@linkplain EngineType engines}. Each batch gets the next index, which is part of its transaction.
+ * Stores data on this machine, in RocksDB. Each batch gets the next index, which is part of its transaction.
  * Callers that commit at the same time share one disk commit, each with its own preconditions and result. The version
  * of a key is the index of the batch that put it, so no version is ever used twice.
  *
  * <p>If the disk fails, the current group of batches is discarded. The file is opened again as soon as the disk works.
- * If forcing the file failed, the outcome of the group is unknown until then: opening the file trusts only what is
- * known to be on disk, and writes the rest again ({@link FileRewriter}).
+ * If forcing the file failed, the outcome of the group is unknown until then.
+ *
+ * <p>An {@link MvStoreFile} is read as it is, and converted by {@link #upgrade} or the first write.
  *
  * <p>Safe for use by many threads. The file belongs to one process at a time.
  */
-public final class EmbeddedStore implements LocalStore, StoreClient, ConvertibleStore {
+public final class EmbeddedStore implements LocalStore, StoreClient {
     private static final System.Logger LOG = System.getLogger(EmbeddedStore.class.getName());
     private static final long TELL_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
     /**
@@ -44,12 +44,8 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
     private static final long FORCE_EVERY_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long SHRINK_PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
 
-    /** The size at which deferred changes are committed. More would outgrow the buffer that MVStore reuses. */
-    private static final long MAX_DEFERRED_BYTES = 2 << 20;
-
     private final StoreDirectory directory;
     private final boolean fsync;
-    private final long maxDeferredBytes;
     private final CurrentFile file;
     private final GroupCommit commits;
     private final DamageChecker checker;
@@ -60,9 +56,8 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
     private boolean needsForce;
     private long shrinkAfter = System.nanoTime();
 
-    private EmbeddedStore(StoreDirectory directory, boolean fsync, Duration longestWait, long maxDeferredBytes) {
+    private EmbeddedStore(StoreDirectory directory, boolean fsync, Duration longestWait) {
         this.directory = directory;
-        this.maxDeferredBytes = maxDeferredBytes;
         this.file = new CurrentFile(directory);
         this.fsync = fsync;
         this.commits = new GroupCommit(this::write, longestWait);
@@ -76,32 +71,16 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
      * @param fsync whether each commit is forced to disk before it is acknowledged. Without it, a failure of the
      *     machine can lose the last second; a killed process never loses anything
      * @param longestWait time after which a commit that waits for others fails
-     * @param preferred the engine of a new store, if it works on this machine; an existing store keeps its own
      * @throws StoreException if it is in use, damaged or cannot be written; the message names the file and what to do
      */
-    public static EmbeddedStore open(Path folder, boolean fsync, Duration longestWait, EngineType preferred) {
-        return open(new StoreDirectory(folder, preferred, fsync), fsync, longestWait, MAX_DEFERRED_BYTES);
-    }
-
-    /** The same, with MVStore for a new store. */
     public static EmbeddedStore open(Path folder, boolean fsync, Duration longestWait) {
-        return open(folder, fsync, longestWait, EngineType.MVSTORE);
-    }
-
-    static EmbeddedStore open(Path folder, boolean fsync, Duration longestWait, long maxDeferredBytes) {
-        return open(new StoreDirectory(folder, EngineType.MVSTORE, fsync), fsync, longestWait, maxDeferredBytes);
-    }
-
-    private static EmbeddedStore open(
-            StoreDirectory directory, boolean fsync, Duration longestWait, long maxDeferredBytes) {
-        EmbeddedStore store = new EmbeddedStore(directory, fsync, longestWait, maxDeferredBytes);
+        EmbeddedStore store = new EmbeddedStore(new StoreDirectory(folder), fsync, longestWait);
         LOG.log(
                 System.Logger.Level.INFO,
-                "store opened file={0} applied={1} bytes={2} engine={3}",
+                "store opened file={0} applied={1} bytes={2}",
                 store.directory.file(),
                 Long.toString(store.applied()),
-                Long.toString(store.size()),
-                store.engine());
+                Long.toString(store.size()));
         return store;
     }
 
@@ -160,7 +139,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
 
     /**
      * Like {@link #commit}, but for batches of a log, with their indexes there. The log is forced to disk, so they
-     * wait in the {@link RedoFile} for a {@link #checkpoint}, or until there are many. A refused batch takes its index too.
+     * are forced only by a {@link #checkpoint}. A refused batch takes its index too.
      */
     @Override
     public List<LocalStore.Settled> apply(long first, List<Batch> batches) {
@@ -194,7 +173,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
     @Override
     public void sync() {
         synchronized (writing) {
-            StoreEngine current = file.usable();
+            RocksEngine current = file.writable();
             try {
                 force(current);
             } catch (RuntimeException e) {
@@ -209,9 +188,9 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
         synchronized (writing) {
             if (needsForce && System.nanoTime() - lastForce > FORCE_EVERY_NANOS) {
                 sync();
-                compact(file.usable(), true);
             }
-            if (System.nanoTime() - shrinkAfter >= 0 && file.reading(StoreEngine::needsShrinking)) {
+            if (System.nanoTime() - shrinkAfter >= 0
+                    && file.reading(engine -> engine instanceof RocksEngine rocks && rocks.needsShrinking())) {
                 shrink();
             }
         }
@@ -219,7 +198,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
     }
 
     void checkFiles(long now) {
-        checker.stepIfDue(file.usable(), now);
+        checker.stepIfDue(file.writable(), now);
     }
 
     @Override
@@ -231,12 +210,17 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
         if (needsForce) {
             sync();
         }
-        StoreEngine current = file.usable();
+        RocksEngine current = file.writable();
         try {
             current.shrinkSome();
-        } catch (RuntimeException e) { // the batches are safe; the next use opens the file again, which reads all of it
+        } catch (RuntimeException e) { // the batches are safe; the next use opens the store again
             shrinkAfter = System.nanoTime() + SHRINK_PAUSE_NANOS;
-            compactionFailed(current, e);
+            String why = directory.explainDamage(e).orElseGet(() -> reason(e));
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "store compaction failed file=" + directory.file() + " reason=" + why,
+                    e);
+            current.abandon();
         }
     }
 
@@ -258,9 +242,8 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
     @Override
     public Replacement receive(InputStream image) throws IOException {
         Path fetched = directory.fetched();
-        StoreEngine current = file.usable();
-        LocalStore.Position position = StoreImage.read(
-                image, directory, current.type(), current.applied().storeId());
+        LocalStore.Position position =
+                StoreImage.read(image, directory, file.writable().applied().storeId());
         return new Replacement() {
             @Override
             public LocalStore.Position position() {
@@ -287,28 +270,8 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
     }
 
     @Override
-    public String engine() {
-        return file.reading(StoreEngine::type).text();
-    }
-
-    @Override
-    public void convert(String engine) {
-        EngineType wanted = EngineType.named(engine)
-                .orElseThrow(() -> new StoreException("engine " + engine + ": must be mvstore or rocksdb"));
-        synchronized (writing) {
-            try {
-                if (file.usable().type() != wanted) {
-                    sync(); // the redo file is deleted before the switch
-                    StoreConverter.copy(file.usable(), wanted, directory);
-                    swap(directory.fetched(), position());
-                    sync();
-                }
-            } catch (IOException | RuntimeException e) {
-                throw directory.explain(e);
-            } finally {
-                directory.deleteUnused();
-            }
-        }
+    public void upgrade() {
+        file.writable();
     }
 
     @Override
@@ -324,11 +287,6 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
     @Override
     public long size() {
         return file.reading(StoreEngine::size);
-    }
-
-    @Override
-    public long liveSize() {
-        return file.reading(StoreEngine::liveBytes);
     }
 
     @Override
@@ -351,25 +309,26 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
 
     /** Applies a group in order, writes it once, then shows it to readers and answers the callers. */
     private void settle(List<Pending> group) {
-        StoreEngine current;
+        RocksEngine current;
         try {
-            current = file.usable();
+            current = file.writable();
         } catch (StoreException e) {
             settleAll(group, new CommitResult.Failed(e.getMessage()));
             return;
         }
         GroupWrite write = new GroupWrite(current);
         boolean logged = group.stream().allMatch(pending -> pending.index().isPresent());
-        boolean committed;
         try {
             group.forEach(write::apply);
-            committed = write.isChanged() && commitOrDefer(current, write, logged);
+            if (write.isChanged()) {
+                needsForce = true;
+                current.commit(write.applied(), fsync && !logged);
+            }
         } catch (RuntimeException | OutOfMemoryError e) {
             settleAll(group, recovered(current, write, e));
             return;
         }
-        // A commit is also forced once a second, since only that frees the space of earlier ones.
-        boolean force = committed && (fsync && !logged || System.nanoTime() - lastForce > FORCE_EVERY_NANOS);
+        boolean force = write.isChanged() && !logged && (fsync || System.nanoTime() - lastForce > FORCE_EVERY_NANOS);
         if (force && !forced(current, group)) {
             return;
         }
@@ -378,29 +337,15 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
             directory.acknowledged(write.applied());
         }
         write.settle();
-        if (committed) {
-            compact(current, force);
-        }
     }
 
-    /** @return whether it was committed */
-    private boolean commitOrDefer(StoreEngine current, GroupWrite write, boolean logged) {
-        needsForce = true;
-        if (logged && current.uncommittedBytes() < maxDeferredBytes) {
-            current.defer(write.applied(), write.changes());
-            return false;
-        }
-        current.commit(write.applied());
-        return true;
-    }
-
-    private void force(StoreEngine current) {
+    private void force(RocksEngine current) {
         current.force();
         lastForce = System.nanoTime();
         needsForce = false;
     }
 
-    private boolean forced(StoreEngine current, List<Pending> group) {
+    private boolean forced(RocksEngine current, List<Pending> group) {
         try {
             force(current);
             return true;
@@ -411,7 +356,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
     }
 
     /** Closes the file, since it is unknown what is on disk. The next use opens it again. */
-    private String unforced(StoreEngine current, RuntimeException e) {
+    private String unforced(RocksEngine current, RuntimeException e) {
         String what = directory
                 .explainDamage(e)
                 .orElseGet(() -> directory.file() + ": could not be forced to the disk (" + reason(e) + ")");
@@ -438,7 +383,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
      * The result of a group whose commit failed. Opening the file again shows it, since that contains all of the group
      * or nothing.
      */
-    private CommitResult recovered(StoreEngine current, GroupWrite write, Throwable failure) {
+    private CommitResult recovered(RocksEngine current, GroupWrite write, Throwable failure) {
         Optional<String> damage = directory.explainDamage(failure);
         String what = damage.orElseGet(() -> directory.file() + ": could not be written (" + reason(failure) + ")");
         tell(what, failure);
@@ -452,20 +397,6 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
         } catch (StoreException e) {
             return new CommitResult.Unknown(what + "; " + e.getMessage());
         }
-    }
-
-    private void compact(StoreEngine current, boolean forced) {
-        try {
-            current.compactSome(forced);
-        } catch (RuntimeException e) { // the batches are safe; the next use opens the file again
-            compactionFailed(current, e);
-        }
-    }
-
-    private void compactionFailed(StoreEngine current, RuntimeException e) {
-        String why = directory.explainDamage(e).orElseGet(() -> reason(e));
-        LOG.log(System.Logger.Level.WARNING, "store compaction failed file=" + directory.file() + " reason=" + why, e);
-        current.abandon();
     }
 
     private static void settleAll(List<Pending> group, CommitResult result) {

@@ -56,7 +56,7 @@ record FoundChunk(long version, int id, long block, long length) {
     }
 
     /** Whether the first line of a commit may begin at that index. */
-    static boolean beginsAt(byte[] bytes, int index) {
+    private static boolean beginsAt(byte[] bytes, int index) {
         return Arrays.equals(bytes, index, index + START.length, START, 0, START.length);
     }
 
@@ -87,19 +87,5 @@ record FoundChunk(long version, int id, long block, long length) {
     /** The position of the first page of MVStore's own map in this commit. */
     long layoutRoot(RandomAccessFile file) throws IOException {
         return ChunkLine.read(file, block * BLOCK, LONGEST_HEAD).number("root");
-    }
-
-    /** Overwrites the beginning of these commits, so that they are no longer found. */
-    static void remove(Path file, List<FoundChunk> chunks) throws IOException {
-        if (chunks.isEmpty()) {
-            return;
-        }
-        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-            for (FoundChunk chunk : chunks) {
-                open.seek(chunk.block * BLOCK);
-                open.write(new byte[START.length]);
-            }
-            open.getFD().sync();
-        }
     }
 }

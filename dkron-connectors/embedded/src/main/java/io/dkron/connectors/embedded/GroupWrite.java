@@ -3,9 +3,7 @@ package io.dkron.connectors.embedded;
 import io.dkron.connectors.embedded.GroupCommit.Pending;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,23 +12,18 @@ import java.util.Optional;
  * on disk.
  */
 final class GroupWrite {
-    private final StoreEngine file;
+    private final RocksEngine file;
     private final Map<Pending, CommitResult> results = new LinkedHashMap<>();
-    private final List<RedoFile.Change> changes = new ArrayList<>();
     private Applied applied;
     private boolean changed;
 
-    GroupWrite(StoreEngine file) {
+    GroupWrite(RocksEngine file) {
         this.file = file;
         this.applied = file.applied();
     }
 
     Applied applied() {
         return applied;
-    }
-
-    List<RedoFile.Change> changes() {
-        return changes;
     }
 
     boolean isChanged() {
@@ -69,7 +62,6 @@ final class GroupWrite {
     private void advance(Pending pending, Optional<CommitResult.Refused> refusal) {
         Applied next = applied.after(pending.batch(), refusal.isPresent());
         if (refusal.isEmpty()) {
-            changes.add(new RedoFile.Change(next.index(), pending.batch()));
             pending.batch().writes().forEach((key, value) -> {
                 if (value.isPresent()) {
                     file.put(key, new StoredValue(next.index(), value.get()));

@@ -4,13 +4,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.h2.mvstore.DataUtils;
-import org.h2.mvstore.WriteBuffer;
-import org.h2.mvstore.type.BasicDataType;
 
 /**
  * Keys: text in UTF-8, ordered by its bytes, which is the order of code points. A checksum follows each page's keys.
  */
-final class KeyType extends BasicDataType<byte[]> {
+final class KeyType extends ReadOnlyType<byte[]> {
     static final KeyType INSTANCE = new KeyType();
 
     static byte[] bytes(String key) {
@@ -36,27 +34,10 @@ final class KeyType extends BasicDataType<byte[]> {
     }
 
     @Override
-    public boolean isMemoryEstimationAllowed() {
-        return false;
-    }
-
-    @Override
-    public void write(WriteBuffer buff, byte[] key) {
-        buff.putVarInt(key.length).put(key);
-    }
-
-    @Override
     public byte[] read(ByteBuffer buff) {
         byte[] bytes = new byte[LengthChecks.checkedLength(DataUtils.readVarInt(buff), buff)];
         buff.get(bytes);
         return bytes;
-    }
-
-    @Override
-    public void write(WriteBuffer buff, Object storage, int len) {
-        int start = buff.position();
-        super.write(buff, storage, len);
-        PageChecksum.append(buff, start);
     }
 
     @Override

@@ -17,7 +17,6 @@ import org.h2.mvstore.MVStoreException;
  */
 final class NewestCommit {
     private static final System.Logger LOG = System.getLogger(NewestCommit.class.getName());
-    private static final int CACHE_MB = 12;
 
     private NewestCommit() {}
 
@@ -26,7 +25,7 @@ final class NewestCommit {
      *
      * @throws MVStoreException if it is damaged, in use or cannot be read
      */
-    static StoreFile open(Path file) throws IOException {
+    static MvStoreFile open(Path file) throws IOException {
         Optional<StoreHeader> header = StoreHeader.read(file);
         if (header.isEmpty()) {
             throw DataUtils.newMVStoreException(DataUtils.ERROR_FILE_CORRUPT, "its header cannot be read");
@@ -35,7 +34,6 @@ final class NewestCommit {
         List<FoundChunk> found = FoundChunk.in(file);
         Predicate<FoundChunk> suspect = chunk -> !header.get().isForced(chunk.id());
         List<FoundChunk> unforced = found.stream().filter(suspect).toList();
-        FileRewriter.write(file, unforced);
         // They are hidden from the start, so that MVStore refuses every later commit that needs one of them.
         Set<FoundChunk> rejected = new HashSet<>(CommitChecksum.wrong(file, unforced));
         Set<Long> torn = LayoutPages.torn(file, found, suspect);
@@ -59,13 +57,13 @@ final class NewestCommit {
                 : DataUtils.newMVStoreException(DataUtils.ERROR_FILE_CORRUPT, "it contains no complete commit");
     }
 
-    private static StoreFile open(
+    private static MvStoreFile open(
             Path file, StoreHeader header, FoundChunk chunk, Set<FoundChunk> rejected, Set<Long> torn) {
         if (rejected.contains(chunk)) {
             throw DataUtils.newMVStoreException(DataUtils.ERROR_FILE_CORRUPT, "checksum of a commit is wrong");
         }
         Set<Long> hidden = rejected.stream().map(FoundChunk::block).collect(Collectors.toSet());
-        MVStore store = openStore(file, new FileOverlay(header.pointingTo(chunk), hidden, torn));
+        MVStore store = new OverlaidFile(header.pointingTo(chunk), hidden, torn).openStore(file);
         try {
             if (store.getCurrentVersion() != chunk.version()) {
                 throw DataUtils.newMVStoreException(DataUtils.ERROR_FILE_CORRUPT, "its newest commit is incomplete");
@@ -73,24 +71,10 @@ final class NewestCommit {
             if (!store.hasMap("state") || !store.hasMap("data")) {
                 throw DataUtils.newMVStoreException(DataUtils.ERROR_FILE_CORRUPT, "it contains no store");
             }
-            return StoreFile.of(store, header, List.copyOf(rejected));
+            return new MvStoreFile(store, header);
         } catch (RuntimeException e) {
             store.closeImmediately();
             throw e;
         }
-    }
-
-    static MVStore openStore(Path file, FileOverlay view) {
-        MVStore store = UninterruptibleFileScheme.viewing(file, view, name -> {
-            ShrinkingFileStore opened = new ShrinkingFileStore(CACHE_MB);
-            opened.open(name, false, null);
-            return new MVStore.Builder()
-                    .adoptFileStore(opened)
-                    .autoCommitDisabled()
-                    .autoCommitBufferSize(0)
-                    .open();
-        });
-        view.opened();
-        return store;
     }
 }

@@ -13,7 +13,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
 /** One pass over the files of an open database, past its cache: first its manifest and log, then one table file a step. */
-final class RocksCheck implements StoreEngine.Check {
+final class RocksCheck {
     private final RocksConnection connection;
     private Deque<String> unchecked = new ArrayDeque<>();
     private boolean begun;
@@ -22,8 +22,8 @@ final class RocksCheck implements StoreEngine.Check {
         this.connection = connection;
     }
 
-    @Override
-    public OptionalLong step() {
+    /** Verifies the next part, and throws as a read would. @return its size in bytes; empty if none is left */
+    OptionalLong step() {
         if (!begun) {
             begun = connection.call(this::verifyOpening);
             unchecked = new ArrayDeque<>(connection.call(RocksCheck::tables).keySet());

@@ -20,6 +20,8 @@ import org.rocksdb.WriteOptions;
 /**
  * Keeps a store in RocksDB. A commit is one write batch that includes its {@link Applied} (protocol P9). RocksDB's own log makes it
  * survive a kill, and is forced when the store is.
+ *
+ * <p>Everything but reading runs on one thread at a time. After a failed write it must be abandoned and opened again.
  */
 final class RocksEngine implements StoreEngine {
     private static final System.Logger LOG = System.getLogger(RocksEngine.class.getName());
@@ -39,7 +41,6 @@ final class RocksEngine implements StoreEngine {
 
     private final RandomAccessFile lock;
     private final RocksConnection connection;
-    private final boolean fsync;
     private final Map<String, Optional<StoredValue>> uncommitted = new HashMap<>();
     private final RocksScanner scanner;
     private volatile Applied published;
@@ -48,11 +49,10 @@ final class RocksEngine implements StoreEngine {
     private long writtenSinceFlush;
     private long quietCheckpoints;
 
-    private RocksEngine(RandomAccessFile lock, RocksConnection connection, RocksScanner scanner, boolean fsync) {
+    private RocksEngine(RandomAccessFile lock, RocksConnection connection, RocksScanner scanner) {
         this.scanner = scanner;
         this.lock = lock;
         this.connection = connection;
-        this.fsync = fsync;
     }
 
     /** A read-only database locks nothing. The pointer cannot have the lock, since reading it would release that. */
@@ -61,7 +61,11 @@ final class RocksEngine implements StoreEngine {
     }
 
     /** @param file a {@link RocksPointer} */
-    static RocksEngine open(Path file, RocksScanner scanner, boolean fsync) throws IOException {
+    static RocksEngine open(Path file) throws IOException {
+        return open(file, new RocksScanner(RocksScanner.SLOW_NANOS));
+    }
+
+    static RocksEngine open(Path file, RocksScanner scanner) throws IOException {
         Path folder = RocksPointer.read(file).orElseThrow();
         if (!Files.isDirectory(folder)) {
             throw new IllegalStateException(folder + " is missing");
@@ -72,7 +76,7 @@ final class RocksEngine implements StoreEngine {
             if (!tryLock(lock)) {
                 throw StoreDirectory.inUse(file);
             }
-            engine = new RocksEngine(lock, new RocksConnection(folder, false), scanner, fsync);
+            engine = new RocksEngine(lock, new RocksConnection(folder, false), scanner);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -108,41 +112,25 @@ final class RocksEngine implements StoreEngine {
     }
 
     @Override
-    public EngineType type() {
-        return EngineType.ROCKSDB;
-    }
-
-    @Override
     public Applied applied() {
         return published;
     }
 
-    @Override
-    public Optional<StoredValue> current(String key) {
+    /** The value as batches see it, including uncommitted changes. */
+    Optional<StoredValue> current(String key) {
         return uncommitted.containsKey(key) ? uncommitted.get(key) : get(key);
     }
 
-    @Override
-    public void put(String key, StoredValue value) {
+    void put(String key, StoredValue value) {
         uncommitted.put(key, Optional.of(value));
     }
 
-    @Override
-    public void delete(String key) {
+    void delete(String key) {
         uncommitted.put(key, Optional.empty());
     }
 
-    @Override
-    public void commit(Applied now) {
-        write(now, fsync);
-    }
-
-    @Override
-    public void defer(Applied now, List<RedoFile.Change> changes) {
-        write(now, false);
-    }
-
-    private void write(Applied now, boolean force) {
+    /** Commits all puts and deletes since the last commit, together with the index that the store then has. */
+    void commit(Applied now, boolean force) {
         requireWritable();
         List<byte[]> put = new ArrayList<>();
         List<byte[]> deleted = new ArrayList<>();
@@ -170,13 +158,8 @@ final class RocksEngine implements StoreEngine {
         unforced = !force;
     }
 
-    @Override
-    public long uncommittedBytes() {
-        return 0;
-    }
-
-    @Override
-    public void force() {
+    /** Forces all commits to the disk. */
+    void force() {
         requireWritable(); // a killed process may have left unforced writes
         if (unforced) {
             connection.run(RocksDB::syncWal);
@@ -184,8 +167,8 @@ final class RocksEngine implements StoreEngine {
         }
     }
 
-    @Override
-    public void publish(Applied now) {
+    /** Lets readers see this index. */
+    void publish(Applied now) {
         published = now;
     }
 
@@ -211,8 +194,8 @@ final class RocksEngine implements StoreEngine {
         }
     }
 
-    @Override
-    public boolean needsShrinking() {
+    /** Whether there is space to give back, and little was written since the last call. */
+    boolean needsShrinking() {
         quietCheckpoints = writtenSinceCheckpoint <= QUIET_BYTES ? quietCheckpoints + 1 : 0;
         writtenSinceFlush += writtenSinceCheckpoint;
         writtenSinceCheckpoint = 0;
@@ -232,8 +215,7 @@ final class RocksEngine implements StoreEngine {
     }
 
     /** RocksDB compacts by itself once its files have deletions for tens of megabytes, which may be all of a small store. */
-    @Override
-    public void shrinkSome() {
+    void shrinkSome() {
         if (writtenSinceFlush > SMALL) {
             writtenSinceFlush = 0;
             connection.flush(false);
@@ -249,18 +231,13 @@ final class RocksEngine implements StoreEngine {
                 + database.getLongProperty("rocksdb.cur-size-all-mem-tables"));
     }
 
-    @Override
-    public long liveBytes() {
-        return size();
-    }
-
-    @Override
-    public boolean isChanged() {
+    /** Whether anything was written since it was opened. */
+    boolean isChanged() {
         return connection.isWritable();
     }
 
-    @Override
-    public Check check() {
+    /** A new pass over the files. It may run beside reads and writes. */
+    RocksCheck check() {
         return new RocksCheck(connection);
     }
 
@@ -279,9 +256,8 @@ final class RocksEngine implements StoreEngine {
         }
     }
 
-    /** The next start then has no log to read. */
-    @Override
-    public void close() {
+    /** Forces and flushes all changes first, so that the next start has no log to read. */
+    void close() {
         force();
         connection.flush(true);
         abandon();

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * With RocksDB, the store's file is a short text that names the folder with the data. So one rename replaces a whole store,
- * whatever its engine, and a release without RocksDB finds a file that it refuses, where it would otherwise start empty.
+ * The store's file is a short text that names the folder with the data. So one rename replaces a whole store, also an
+ * {@link MvStoreFile}, and a release without RocksDB finds a file that it refuses, where it would otherwise start empty.
  */
 final class RocksPointer {
     /** One is in use, and the other takes the next copy. */

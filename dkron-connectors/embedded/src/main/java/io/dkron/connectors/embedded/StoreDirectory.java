@@ -17,7 +17,7 @@ import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStoreException;
 
 /**
- * The folder of a store, with its file, its redo file and its mark. Never takes a damaged, truncated or missing file for an empty
+ * The folder of a store, with its file and its mark. Never takes a damaged, truncated or missing file for an empty
  * store. Deletes nothing but a store whose creation was interrupted, or that a copy has replaced.
  */
 final class StoreDirectory {
@@ -36,15 +36,10 @@ final class StoreDirectory {
     private final Path redoFile;
     private final Path unfinished;
     private final Mark mark;
-    private final EngineType preferred;
-    private final boolean fsync;
     private volatile Optional<StoreException> damage = Optional.empty();
     private volatile boolean wasOpened;
 
-    /** @param preferred the engine of a new store */
-    StoreDirectory(Path folder, EngineType preferred, boolean fsync) {
-        this.preferred = preferred;
-        this.fsync = fsync;
+    StoreDirectory(Path folder) {
         this.folder = folder.toAbsolutePath();
         this.file = this.folder.resolve("dkron.store");
         this.markFile = this.folder.resolve("dkron.mark");
@@ -67,14 +62,8 @@ final class StoreDirectory {
             } else if (Files.size(file) == 0) {
                 throw recorded(new StoreDamagedException(file + ": damaged (it is empty). " + ADVICE));
             }
-            closeToOthers(file);
-            StoreEngine opened = EngineType.of(file).open(file, fsync);
-            if (position.isPresent()) {
-                checkNotBehind(opened, position.get());
-            }
-            if (opened instanceof StoreFile withRedo) {
-                prepare(withRedo);
-            }
+            StoreEngine opened = RocksPointer.read(file).isPresent() ? RocksEngine.open(file) : NewestCommit.open(file);
+            prepare(opened, position);
             wasOpened = true;
             return opened;
         } catch (IOException | RuntimeException e) {
@@ -97,27 +86,11 @@ final class StoreDirectory {
         for (Path left : RocksPointer.unused(file)) {
             Folders.delete(left);
         }
-        Files.deleteIfExists(unfinished);
-        Files.deleteIfExists(redoFile); // every new store begins with the same index and hash
-        if (preferred == EngineType.ROCKSDB && loadsRocksDb()) {
-            try (StoreEngine.Loader empty = preferred.load(unfinished, file)) {
-                empty.end(Applied.none(UUID.randomUUID()));
-            }
-        } else {
-            StoreFile.create(unfinished, UUID.randomUUID());
+        try (RocksLoader empty = new RocksLoader(unfinished, file)) {
+            empty.end(Applied.none(UUID.randomUUID()));
         }
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
         Folders.force(folder);
-    }
-
-    private boolean loadsRocksDb() {
-        try {
-            RocksLibraryLoader.load(folder);
-            return true;
-        } catch (StoreException e) {
-            LOG.log(System.Logger.Level.WARNING, "the new store uses MVStore, since {0}", e.getMessage());
-            return false;
-        }
     }
 
     /** Backups keep the mode of a file, but not that of the folder around it. */
@@ -129,13 +102,19 @@ final class StoreDirectory {
         }
     }
 
-    private void prepare(StoreFile opened) throws IOException {
+    private void prepare(StoreEngine opened, Optional<Mark.Position> position) throws IOException {
         try {
-            opened.removeIncomplete(file);
-            mark.write(opened.applied()); // before the replay, since the redo file is not forced
-            RedoFile redo = new RedoFile(redoFile);
-            closeToOthers(redoFile);
-            opened.resume(redo);
+            position.ifPresent(acknowledged -> checkNotBehind(opened, acknowledged));
+            switch (opened) {
+                case MvStoreFile old -> old.replay(redoFile);
+                case RocksEngine _ -> {
+                    closeToOthers(file);
+                    if (Files.exists(redoFile)) { // a conversion needs it until its rename is on the disk
+                        Folders.force(folder);
+                        Files.delete(redoFile);
+                    }
+                }
+            }
         } catch (IOException | RuntimeException e) {
             opened.abandon();
             throw e;
@@ -151,7 +130,6 @@ final class StoreDirectory {
                                 + " was acknowledged: it is damaged or an older copy"
                         : "";
         if (!problem.isEmpty()) {
-            opened.abandon();
             throw recorded(new StoreDamagedException(
                     file + ": " + problem + ". " + ADVICE + "; to continue with this copy, delete " + markFile));
         }
@@ -162,14 +140,18 @@ final class StoreDirectory {
         mark.write(applied);
     }
 
-    /** Where a copy of another replica is written before it replaces the file. */
+    /** Where a converted copy, or that of another replica, is written before it replaces the file. */
     Path fetched() {
         return folder.resolve("dkron.store.fetched");
     }
 
     /** Begins a new {@link #fetched} copy, in place of any earlier one. */
-    StoreEngine.Loader loadFetched(EngineType type) throws IOException {
-        return type.load(fetched(), file);
+    RocksLoader loadFetched() throws IOException {
+        return new RocksLoader(fetched(), file);
+    }
+
+    long freeBytes() throws IOException {
+        return Files.getFileStore(folder).getUsableSpace();
     }
 
     /** Deletes the data that a copy has replaced, and a copy that was not put in place. */
@@ -191,7 +173,6 @@ final class StoreDirectory {
     void replaceBy(Path copy) throws IOException {
         mark.close();
         Files.deleteIfExists(markFile);
-        Files.deleteIfExists(redoFile);
         Folders.force(folder);
         Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         damage.ifPresent(this::withdraw);
@@ -215,18 +196,13 @@ final class StoreDirectory {
 
     void close(StoreEngine opened) {
         try {
-            if (!opened.isChanged()) { // commands that only read leave the files as they found them
+            if (opened instanceof RocksEngine rocks && rocks.isChanged() && !rocks.isClosed()) {
+                rocks.close();
+                mark.write(rocks.applied());
+            } else { // commands that only read leave the files as they found them
                 opened.abandon();
-                if (Files.exists(redoFile) && Files.size(redoFile) == 0) {
-                    Files.delete(redoFile);
-                }
-            } else if (!opened.isClosed()) {
-                Applied last = opened.applied();
-                opened.close();
-                mark.write(last);
-                Files.deleteIfExists(redoFile);
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.WARNING, "store not closed cleanly file=" + file, e);
             opened.abandon();
         } finally {
@@ -256,8 +232,8 @@ final class StoreDirectory {
         boolean inputOutput = e instanceof IOException
                 || e instanceof RocksFailure rocks && rocks.isOfDisk()
                 || e instanceof MVStoreException mv
-                        && (mv.getErrorCode() == DataUtils.ERROR_WRITING_FAILED
-                                || mv.getErrorCode() == DataUtils.ERROR_READING_FAILED && !isPastEnd(mv));
+                        && mv.getErrorCode() == DataUtils.ERROR_READING_FAILED
+                        && !isPastEnd(mv);
         return inputOutput
                 ? new StoreException(file + ": cannot be read or written (" + e + "); make room or repair the disk", e)
                 : recorded(new StoreDamagedException(file + ": damaged (" + e.getMessage() + "). " + ADVICE, e));
@@ -265,12 +241,9 @@ final class StoreDirectory {
 
     /** As {@link #explain} if a write failed because of damage; empty for its many other causes. */
     Optional<String> explainDamage(Throwable failure) {
-        boolean isDamage = failure instanceof RocksFailure rocks && !rocks.isOfDisk()
-                || failure instanceof MVStoreException mv
-                        && (mv.getErrorCode() == DataUtils.ERROR_FILE_CORRUPT
-                                || mv.getErrorCode() == DataUtils.ERROR_CHUNK_NOT_FOUND
-                                || isPastEnd(mv));
-        return isDamage ? Optional.of(explain((Exception) failure).getMessage()) : Optional.empty();
+        return failure instanceof RocksFailure rocks && !rocks.isOfDisk()
+                ? Optional.of(explain(rocks).getMessage())
+                : Optional.empty();
     }
 
     /** The damage that was found last. */

@@ -50,20 +50,4 @@ final class StoreHeader {
         long forced = line.number(FORCED);
         return forced >= 0 && (forced - chunkId & FoundChunk.MAX_ID) < FoundChunk.MAX_ID / 2;
     }
-
-    /** Makes MVStore write the header with the next commit, so that it points to the newest one. */
-    static void writeWithNextCommit(Map<String, Object> live) {
-        live.put(CLEAN, 1); // MVStore writes the header to remove this field
-    }
-
-    /** Notes that all chunks so far were forced. */
-    static void noteForced(Map<String, Object> live) {
-        if (live.get(CHUNK) != null) {
-            live.put(FORCED, live.get(CHUNK));
-        }
-    }
-
-    public String toString() {
-        return new String(line.toBytes()).trim();
-    }
 }

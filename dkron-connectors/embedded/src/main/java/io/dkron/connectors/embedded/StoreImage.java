@@ -65,12 +65,11 @@ final class StoreImage {
      * @param storeId id of the new store
      * @throws IOException if the image is damaged or truncated, or the file cannot be written
      */
-    static LocalStore.Position read(InputStream in, StoreDirectory directory, EngineType type, UUID storeId)
-            throws IOException {
+    static LocalStore.Position read(InputStream in, StoreDirectory directory, UUID storeId) throws IOException {
         // The checksum covers exactly the bytes that were read, so nothing above it may read ahead.
         CheckedInputStream checked = new CheckedInputStream(new BufferedInputStream(in, BUFFER), new CRC32C());
         DataInputStream data = new DataInputStream(checked);
-        try (StoreEngine.Loader filling = directory.loadFetched(type)) {
+        try (RocksLoader filling = directory.loadFetched()) {
             if (data.readInt() != MAGIC || data.readInt() != FORM) {
                 throw new IOException("store image: unknown format");
             }
@@ -90,7 +89,7 @@ final class StoreImage {
     }
 
     /** @return how many there are; -1 if that differs from the number at the end */
-    private static long entries(DataInputStream data, StoreEngine.Loader filling) throws IOException {
+    private static long entries(DataInputStream data, RocksLoader filling) throws IOException {
         long count = 0;
         for (int length = data.readInt(); length != 0; length = data.readInt()) {
             String key = new String(bytes(data, length), StandardCharsets.UTF_8);

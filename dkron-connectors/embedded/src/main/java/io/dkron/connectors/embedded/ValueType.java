@@ -2,11 +2,9 @@ package io.dkron.connectors.embedded;
 
 import java.nio.ByteBuffer;
 import org.h2.mvstore.DataUtils;
-import org.h2.mvstore.WriteBuffer;
-import org.h2.mvstore.type.BasicDataType;
 
 /** Values: version, length, bytes. A checksum follows each page's values. */
-final class ValueType extends BasicDataType<StoredValue> {
+final class ValueType extends ReadOnlyType<StoredValue> {
     static final ValueType INSTANCE = new ValueType();
 
     @Override
@@ -15,28 +13,11 @@ final class ValueType extends BasicDataType<StoredValue> {
     }
 
     @Override
-    public boolean isMemoryEstimationAllowed() {
-        return false;
-    }
-
-    @Override
-    public void write(WriteBuffer buff, StoredValue value) {
-        buff.putVarLong(value.version()).putVarInt(value.bytes().length).put(value.bytes());
-    }
-
-    @Override
     public StoredValue read(ByteBuffer buff) {
         long version = DataUtils.readVarLong(buff);
         byte[] bytes = new byte[LengthChecks.checkedLength(DataUtils.readVarInt(buff), buff)];
         buff.get(bytes);
         return new StoredValue(version, bytes);
-    }
-
-    @Override
-    public void write(WriteBuffer buff, Object storage, int len) {
-        int start = buff.position();
-        super.write(buff, storage, len);
-        PageChecksum.append(buff, start);
     }
 
     @Override

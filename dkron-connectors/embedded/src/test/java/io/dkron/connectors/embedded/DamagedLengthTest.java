@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
@@ -75,7 +75,7 @@ class DamagedLengthTest {
             ByteBuffer.wrap(damaged).position(at).put(HUGE);
             Files.write(copy, damaged);
             try {
-                MVStore store = NewestCommit.openStore(copy, FileOverlay.plain());
+                MVStore store = new OverlaidFile(new byte[0], Set.of(), Set.of()).openStore(copy);
                 older += store.getCurrentVersion() < newest.version() ? 1 : 0;
                 store.closeImmediately();
             } catch (MVStoreException | IllegalArgumentException refused) {
@@ -90,11 +90,11 @@ class DamagedLengthTest {
     /** The file of a store whose last two commits are not forced. */
     private Path killed() throws IOException {
         Path copy = Files.createDirectories(folder.resolve("copy")).resolve("dkron.store");
-        try (EmbeddedStore store = EmbeddedStore.open(folder.resolve("whole"), true, Duration.ofSeconds(10), 0)) {
+        try (MvStoreWriter store = new MvStoreWriter(folder.resolve("whole"))) {
             for (int i = 1; i <= FORCED + 2; i++) {
-                store.apply(i, List.of(new Batch().put("k" + i, new byte[] {1})));
+                store.commit(new Batch().put("k" + i, new byte[] {1}));
                 if (i == FORCED) {
-                    store.sync();
+                    store.force();
                 }
             }
             Files.copy(folder.resolve("whole/dkron.store"), copy);
@@ -120,6 +120,5 @@ class DamagedLengthTest {
         } catch (OutOfMemoryError e) {
             throw new AssertionError(what, e);
         }
-        Files.deleteIfExists(copy.resolveSibling("dkron.mark"));
     }
 }

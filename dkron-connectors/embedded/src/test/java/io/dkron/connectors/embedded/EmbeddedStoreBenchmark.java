@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import org.h2.mvstore.MVMap;
-import org.h2.mvstore.MVStore;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
 
 /** Against the library with a commit and a force a step. */
 class EmbeddedStoreBenchmark extends StoreBenchmark {
@@ -33,22 +33,24 @@ class EmbeddedStoreBenchmark extends StoreBenchmark {
 
     @Override
     protected Step plain(String machine) {
-        MVStore store = new MVStore.Builder()
-                .fileName(folder.resolve("plain").toString())
-                .autoCommitDisabled()
-                .open();
-        MVMap<String, byte[]> map = store.openMap("plain");
+        RocksConnection connection = new RocksConnection(folder.resolve("plain"), true);
         return new Step() {
             @Override
             public void put(Map<String, byte[]> records) {
-                map.putAll(records);
-                store.commit();
-                store.sync();
+                connection.run(database -> {
+                    try (WriteBatch batch = new WriteBatch();
+                            WriteOptions forced = new WriteOptions().setSync(true)) {
+                        for (Map.Entry<String, byte[]> entry : records.entrySet()) {
+                            batch.put(KeyType.bytes(entry.getKey()), entry.getValue());
+                        }
+                        database.write(forced, batch);
+                    }
+                });
             }
 
             @Override
             public void close() {
-                store.close();
+                connection.close();
             }
         };
     }

@@ -16,11 +16,7 @@ class EmbeddedStoreContractTest extends StoreContract {
 
     @BeforeEach
     void open() {
-        store = EmbeddedStore.open(folder.resolve("store"), true, Duration.ofSeconds(10), engine());
-    }
-
-    EngineType engine() {
-        return EngineType.MVSTORE;
+        store = EmbeddedStore.open(folder.resolve("store"), true, Duration.ofSeconds(10));
     }
 
     @AfterEach

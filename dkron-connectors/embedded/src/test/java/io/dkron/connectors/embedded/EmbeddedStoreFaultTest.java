@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
-import io.dkron.core.store.Entries;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.testing.Seeds;
@@ -22,18 +21,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class EmbeddedStoreFaultTest {
@@ -41,23 +36,6 @@ class EmbeddedStoreFaultTest {
 
     @TempDir
     Path folder;
-
-    @Test
-    void P9nothingIsWrittenBeforeTheCommitHoweverMuchABatchHolds() throws Exception {
-        Path path = folder.resolve("dkron.store");
-        StoreFile.create(path, UUID.randomUUID());
-        long before = Files.size(path);
-        StoreFile file = StoreFile.open(path);
-        for (int i = 0; i < 64_000; i++) { // three times MVStore's own buffer
-            file.put("jobs/" + i, new StoredValue(1, new byte[1000]));
-        }
-        assertThat(Files.size(path)).isEqualTo(before);
-        file.abandon();
-        StoreFile again = StoreFile.open(path);
-        assertThat(again.applied().index()).isZero();
-        assertThat(again.get("jobs/1")).isEmpty();
-        again.close();
-    }
 
     @Test
     void P8aReplayedIndexIsSkippedAGapIsRefusedAndARefusalTakesItsIndex() {
@@ -104,10 +82,9 @@ class EmbeddedStoreFaultTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aDamagedOrCutFileIsNeverReadAsIfItWereWhole(boolean cleanlyClosed) throws Exception {
-        fill(cleanlyClosed);
+    @Test
+    void aDamagedOrCutMvStoreFileIsNeverReadAsIfItWereWhole() throws Exception {
+        filledMvStore().close();
         Path whole = folder.resolve("whole");
         Files.copy(store(), whole);
         long size = Files.size(whole);
@@ -127,7 +104,7 @@ class EmbeddedStoreFaultTest {
 
     @Test
     void aMissingOrEmptyFileIsNoEmptyStore() throws Exception {
-        fill(true);
+        fill();
         Files.write(store(), new byte[0]);
         assertThatThrownBy(this::open).isInstanceOf(StoreException.class).hasMessageContaining("damaged");
         Files.delete(store());
@@ -136,14 +113,15 @@ class EmbeddedStoreFaultTest {
     }
 
     @Test
-    void anOlderCopyIsRefusedUntilTheOperatorAcceptsIt() throws Exception {
-        fill(true);
+    void anOlderMvStoreFileIsRefusedUntilTheOperatorAcceptsIt() throws Exception {
+        filledMvStore().close();
         Path older = folder.resolve("older");
         Files.copy(store(), older);
         try (EmbeddedStore store = open()) {
             store.commit(new Batch().put("later", bytes("x")));
         }
         Files.copy(older, store(), StandardCopyOption.REPLACE_EXISTING);
+
         assertThatThrownBy(this::open)
                 .isInstanceOf(StoreException.class)
                 .hasMessageContaining(store().toString())
@@ -157,18 +135,14 @@ class EmbeddedStoreFaultTest {
 
     @Test
     void aNewestCommitWithoutItsMiddleGivesWayToTheOneBefore() throws Exception {
-        fill(true);
         long acknowledged;
-        try (EmbeddedStore store = open()) {
-            acknowledged = store.applied();
+        byte[] before;
+        try (MvStoreWriter writer = filledMvStore()) {
+            acknowledged = writer.applied().index();
+            before = Files.readAllBytes(store());
+            writer.commit(new Batch().put("jobs/000", bytes("never acknowledged".repeat(2000))));
         }
-        Path mark = folder.resolve("mark");
-        Files.copy(folder.resolve("store/dkron.mark"), mark);
-        byte[] before = Files.readAllBytes(store());
-        StoreFile file = StoreFile.open(store());
-        file.put("jobs/000", new StoredValue(acknowledged + 1, bytes("never acknowledged".repeat(2000))));
-        file.commit(file.applied().after(new Batch(), false));
-        file.abandon();
+        Files.delete(folder.resolve("store/dkron.redo"));
         loseMiddleOfTheNewestChunk(before);
         try (EmbeddedStore store = open()) {
             assertThat(store.applied()).isEqualTo(acknowledged);
@@ -212,7 +186,7 @@ class EmbeddedStoreFaultTest {
 
     @Test
     void anInterruptedCallerDoesNotCloseTheStoreForOthers() throws Exception {
-        fill(true);
+        fill();
         ExecutorService threads = Executors.newFixedThreadPool(4);
         AtomicBoolean stop = new AtomicBoolean();
         try (EmbeddedStore store = open()) {
@@ -248,74 +222,6 @@ class EmbeddedStoreFaultTest {
         }
     }
 
-    @Tag("F48")
-    @Test
-    void steadyOverwritesDoNotGrowTheFileBeyondThreeTimesItsContent() {
-        try (EmbeddedStore store = EmbeddedStore.open(folder.resolve("store"), true, Duration.ofSeconds(10))) {
-            int keys = 8000;
-            Random random = new Random(5);
-            for (int i = 0; i < keys; i += 100) {
-                Batch batch = new Batch();
-                for (int k = i; k < i + 100; k++) {
-                    batch.put(String.format("jobs/%05d", k), new byte[1500]);
-                }
-                store.commit(batch);
-            }
-            long largest = 0;
-            for (int i = 0; i < 1500; i++) {
-                Batch batch = new Batch();
-                for (int k = 0; k < 8; k++) {
-                    batch.put(String.format("jobs/%05d", random.nextInt(keys)), new byte[1500]);
-                }
-                store.commit(batch);
-                largest = Math.max(largest, store.size());
-            }
-            System.out.println("live " + keys * 1500 / 1024 + " kB, largest file " + largest / 1024 + " kB");
-            assertThat(largest).isLessThan(3L * keys * 1500);
-        }
-    }
-
-    /** What a server with a hundred jobs commits at 100 runs a second, as fast as it goes. */
-    @Test
-    @DisplayName(
-            "F48: through 360,000 runs, 14,000 outside profile long, the file stays below three times what is alive")
-    void manyRunsDoNotGrowTheFileBeyondThreeTimesItsContent() {
-        int runs = Boolean.getBoolean("dkron.tests.long") ? 360_000 : 14_000;
-        int together = 50;
-        int jobs = 100;
-        int kept = 100 * jobs;
-        byte[] job = new byte[1_500];
-        byte[] started = new byte[500];
-        byte[] ended = new byte[1_200];
-        long live = (long) jobs * job.length + (long) kept * ended.length;
-        long largest = 0;
-        try (EmbeddedStore store = open()) {
-            for (int run = 0; run < runs; run += together) {
-                Batch starts = new Batch();
-                Batch ends = new Batch();
-                for (int i = run; i < run + together; i++) {
-                    starts.put("jobs/" + i % jobs, job).put(execution(i, jobs), started);
-                    ends.put("jobs/" + i % jobs, job).put(execution(i, jobs), ended);
-                    if (i >= kept) {
-                        ends.delete(execution(i - kept, jobs));
-                    }
-                }
-                store.commit(starts);
-                store.commit(ends);
-                largest = run < kept ? 0 : Math.max(largest, store.size());
-            }
-            assertThat(new Entries(store, "executions/", "", 1_000))
-                    .toIterable()
-                    .hasSize(kept);
-        }
-        System.out.println("live " + live / 1024 + " kB, largest file " + largest / 1024 + " kB");
-        assertThat(largest).isBetween(live, 3 * live);
-    }
-
-    private static String execution(int run, int jobs) {
-        return String.format("executions/%03d/%07d", run % jobs, run);
-    }
-
     private static Batch twoParts(int number) {
         return new Batch().put("part1/" + number, new byte[20_000]).put("part2/" + number, new byte[20_000]);
     }
@@ -328,22 +234,31 @@ class EmbeddedStoreFaultTest {
         return folder.resolve("store/dkron.store");
     }
 
-    private void fill(boolean cleanly) throws IOException {
-        EmbeddedStore store = open();
+    private void fill() {
+        try (EmbeddedStore store = open()) {
+            jobs().forEach(store::commit);
+        }
+    }
+
+    private MvStoreWriter filledMvStore() throws IOException {
+        MvStoreWriter writer = new MvStoreWriter(folder.resolve("store"));
+        for (Batch batch : jobs()) {
+            writer.commit(batch);
+            writer.force();
+        }
+        return writer;
+    }
+
+    private static List<Batch> jobs() {
+        List<Batch> batches = new ArrayList<>();
         for (int i = 0; i < JOBS; i += 10) {
             Batch batch = new Batch();
             for (int k = i; k < i + 10; k++) {
                 batch.put(String.format("jobs/%03d", k), bytes("job " + k + " ".repeat(k)));
             }
-            store.commit(batch);
+            batches.add(batch);
         }
-        if (cleanly) {
-            store.close();
-        } else { // as a kill leaves it
-            Files.copy(store(), folder.resolve("killed"));
-            store.close();
-            Files.move(folder.resolve("killed"), store(), StandardCopyOption.REPLACE_EXISTING);
-        }
+        return batches;
     }
 
     /** @return false when the store says that it is damaged; anything but that or the whole content fails */

@@ -90,25 +90,6 @@ class EmbeddedStoreImageTest {
         }
     }
 
-    /** It is opened while nothing can be applied, and what is not known to be on the disk is read and written again then. */
-    @Test
-    void whatWasFetchedIsKnownToBeOnTheDiskBeforeItIsPutInPlace() throws Exception {
-        try (EmbeddedStore from = open("a");
-                EmbeddedStore to = open("b")) {
-            for (int i = 0; i < 40; i++) {
-                from.apply(i + 1, new Batch().put("large" + i, new byte[500_000]));
-            }
-            to.receive(new ByteArrayInputStream(image(from)));
-            Path fetched = folder.resolve("b/dkron.store.fetched");
-            StoreHeader header = StoreHeader.read(fetched).orElseThrow();
-            long inDoubt = FoundChunk.in(fetched).stream()
-                    .filter(chunk -> !header.isForced(chunk.id()))
-                    .mapToLong(chunk -> chunk.length() * FoundChunk.BLOCK)
-                    .sum();
-            assertThat(inDoubt).isLessThan(100_000);
-        }
-    }
-
     @Test
     void p9ADamagedOrCutImageLeavesWhatIsThere() throws Exception {
         try (EmbeddedStore from = open("a");

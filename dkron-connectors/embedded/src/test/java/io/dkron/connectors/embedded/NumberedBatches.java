@@ -28,8 +28,8 @@ final class NumberedBatches {
 
     private NumberedBatches() {}
 
-    static EmbeddedStore open(Path folder, EngineType engine) {
-        return EmbeddedStore.open(folder, true, Duration.ofMinutes(1), engine);
+    static EmbeddedStore open(Path folder) {
+        return EmbeddedStore.open(folder, true, Duration.ofMinutes(1));
     }
 
     /** Large and incompressible, so that buffers are flushed and files compacted within a few hundred batches. */
@@ -51,6 +51,19 @@ final class NumberedBatches {
         for (int i = 0; i < count; i++) {
             assertThat(store.apply(store.applied() + 1, batch(store.applied() + 1)))
                     .isInstanceOf(CommitResult.Committed.class);
+        }
+    }
+
+    /** Leaves the first half of the batches in an MVStore file, and the rest in its redo file. */
+    static void writeMvStore(Path folder, int count) throws IOException {
+        try (MvStoreWriter writer = new MvStoreWriter(folder)) {
+            for (int index = 1; index <= count; index++) {
+                writer.defer(batch(index));
+                if (index == count / 2) {
+                    writer.commit();
+                    writer.force();
+                }
+            }
         }
     }
 
@@ -82,11 +95,11 @@ final class NumberedBatches {
         }
     }
 
-    /** @param arguments the folder, and {@code commit}, {@code apply}, {@code convert ENGINE} or {@code fail FLAG} */
+    /** @param arguments the folder, and {@code commit}, {@code apply}, {@code upgrade} or {@code fail FLAG} */
     public static void main(String[] arguments) throws IOException {
-        try (EmbeddedStore store = open(Path.of(arguments[0]), EngineType.ROCKSDB)) {
+        try (EmbeddedStore store = open(Path.of(arguments[0]))) {
             switch (arguments[1]) {
-                case "convert" -> store.convert(arguments[2]);
+                case "upgrade" -> store.upgrade();
                 case "fail" -> outlastFault(store, Path.of(System.getenv("DISK_RECORDS"), arguments[2]));
                 default -> writeUntilKilled(store, arguments[1].equals("apply"));
             }

@@ -6,8 +6,6 @@ import io.dkron.core.store.Batch;
 import io.dkron.core.store.Entries;
 import io.dkron.core.store.LocalStore;
 import io.dkron.core.testing.Seeds;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,13 +19,13 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Batches of a log wait in the redo file. A copy of the open store's files is what a kill leaves. */
+/** A killed server with MVStore has left its last batches in the redo file. */
 class RedoFileTest {
-    private static final long NEVER_FULL = 1L << 30;
 
     private final long seed = Seeds.get();
     private final Random random = new Random(seed);
     private final List<State> states = new ArrayList<>();
+    private final Map<String, String> entries = new TreeMap<>();
     private int copies;
 
     @TempDir
@@ -44,28 +42,19 @@ class RedoFileTest {
     }
 
     @Test
-    void P9aBatchOfALogNeitherWritesNorForcesTheStoreFile() {
-        try (DiskRecorder disk = new DiskRecorder();
-                EmbeddedStore store = EmbeddedStore.open(folder, true, Duration.ofSeconds(10))) {
-            int before = disk.moments();
-
-            store.apply(1, new Batch().put("k", new byte[] {1}));
-
-            assertThat(store.get("k").orElseThrow().value()).containsExactly(1);
-            assertThat(disk.moments()).isEqualTo(before);
-        }
-    }
-
-    @Test
-    void P9aKillLosesNothingAlsoAfterEarlierKills() throws IOException {
-        Path place = folder.resolve("first");
-        for (int kill = 0; kill < 25; kill++) {
-            try (EmbeddedStore store = open(place, random.nextInt(60_000))) {
-                if (kill > 0) {
-                    assertThat(State.of(store)).as("seed %d", seed).isEqualTo(states.get(states.size() - 1));
+    void P9aKillLosesNothingBeforeOrAfterTheConversion() throws IOException {
+        Path live = folder.resolve("live");
+        try (MvStoreWriter writer = new MvStoreWriter(live)) {
+            for (int kill = 0; kill < 10; kill++) {
+                if (random.nextBoolean()) {
+                    writer.commit();
                 }
-                apply(store, 1 + random.nextInt(30));
-                place = copy(place);
+                defer(writer, 1 + random.nextInt(30));
+                try (EmbeddedStore store = open(copy(live))) {
+                    assertThat(State.of(store)).as("seed %d", seed).isEqualTo(states.getLast());
+                    store.upgrade();
+                    assertThat(State.of(store)).as("seed %d", seed).isEqualTo(states.getLast());
+                }
             }
         }
     }
@@ -73,102 +62,46 @@ class RedoFileTest {
     @Test
     void P9aPowerFailureThatDamagesTheRedoFileLeavesAnEarlierState() throws IOException {
         Path live = folder.resolve("live");
-        try (EmbeddedStore store = open(live, NEVER_FULL)) {
-            apply(store, 40);
-            store.sync();
-            apply(store, 15); // the rest of the file has records from before
-            for (int damage = 0; damage < 30; damage++) {
-                Path left = copy(live);
-                byte[] redo = Files.readAllBytes(left.resolve("dkron.redo"));
-                int at = random.nextInt(redo.length / 2);
-                redo[at] ^= (byte) (1 + random.nextInt(255));
-                Files.write(left.resolve("dkron.redo"), random.nextBoolean() ? redo : Arrays.copyOf(redo, at));
+        try (MvStoreWriter writer = new MvStoreWriter(live)) {
+            defer(writer, 40);
+            writer.commit();
+            writer.force();
+            defer(writer, 15); // the rest of the file has records from before
+        }
+        for (int damage = 0; damage < 30; damage++) {
+            Path left = copy(live);
+            byte[] redo = Files.readAllBytes(left.resolve("dkron.redo"));
+            int at = random.nextInt(redo.length / 2);
+            redo[at] ^= (byte) (1 + random.nextInt(255));
+            Files.write(left.resolve("dkron.redo"), random.nextBoolean() ? redo : Arrays.copyOf(redo, at));
 
-                try (EmbeddedStore opened = open(left, NEVER_FULL)) {
-                    assertThat(State.of(opened)).as("seed %d", seed).isIn(states.subList(39, 55));
-                }
+            try (EmbeddedStore opened = open(left)) {
+                assertThat(State.of(opened)).as("seed %d", seed).isIn(states.subList(39, 55));
             }
         }
     }
 
-    @Test
-    void theMarkDoesNotCountWhatOnlyTheRedoFileHas() throws IOException {
-        Path killed;
-        try (EmbeddedStore store = open(folder.resolve("live"), NEVER_FULL)) {
-            apply(store, 3);
-            killed = copy(folder.resolve("live"));
-        }
-        try (EmbeddedStore store = open(killed, NEVER_FULL)) {
-            assertThat(store.applied()).isEqualTo(3);
-            killed = copy(killed);
-        }
-        Files.delete(killed.resolve("dkron.redo"));
-
-        try (EmbeddedStore store = open(killed, NEVER_FULL)) {
-            assertThat(store.applied()).isZero();
-        }
+    private static EmbeddedStore open(Path place) {
+        return EmbeddedStore.open(place, true, Duration.ofSeconds(10));
     }
 
-    @Test
-    void readingWhatAKillLeftChangesNoFile() throws IOException {
-        Path killed;
-        try (EmbeddedStore store = open(folder.resolve("live"), NEVER_FULL)) {
-            apply(store, 5);
-            killed = copy(folder.resolve("live"));
-        }
-        Path before = copy(killed);
-
-        try (EmbeddedStore store = open(killed, NEVER_FULL)) {
-            assertThat(State.of(store)).isEqualTo(states.get(4));
-        }
-
-        for (String name : List.of("dkron.store", "dkron.mark", "dkron.redo")) {
-            assertThat(killed.resolve(name)).hasSameBinaryContentAs(before.resolve(name));
-        }
-    }
-
-    @Test
-    void aClosedStoreHasEverythingInItsFile() {
-        try (EmbeddedStore store = open(folder, NEVER_FULL)) {
-            apply(store, 5);
-        }
-
-        assertThat(folder.resolve("dkron.redo")).doesNotExist();
-        try (EmbeddedStore store = open(folder, NEVER_FULL)) {
-            assertThat(State.of(store)).isEqualTo(states.get(4));
-        }
-    }
-
-    @Test
-    void aStoreThatReplacesAnotherGetsNoneOfItsChanges() throws IOException {
-        ByteArrayOutputStream image = new ByteArrayOutputStream();
-        try (EmbeddedStore store = open(folder, NEVER_FULL)) {
-            store.writeImage(image);
-            apply(store, 5);
-
-            store.receive(new ByteArrayInputStream(image.toByteArray())).putInPlace();
-
-            assertThat(store.applied()).isZero();
-            assertThat(State.of(store).entries()).isEmpty();
-        }
-    }
-
-    private static EmbeddedStore open(Path place, long maxDeferredBytes) {
-        return EmbeddedStore.open(place, true, Duration.ofSeconds(10), maxDeferredBytes);
-    }
-
-    /** Puts and deletes; some batches are empty or refused. */
-    private void apply(EmbeddedStore store, int batches) {
+    /** Puts and deletes; some batches are empty. */
+    private void defer(MvStoreWriter writer, int batches) throws IOException {
         for (int i = 0; i < batches; i++) {
-            Batch batch = random.nextInt(8) == 0 ? new Batch().expect("missing", 7) : new Batch();
+            Batch batch = new Batch();
             for (int writes = random.nextInt(5); writes > 0; writes--) {
                 byte[] value = new byte[random.nextInt(2_000)];
                 random.nextBytes(value);
                 String key = "schlüssel/" + random.nextInt(40);
                 batch = random.nextInt(5) == 0 ? batch.delete(key) : batch.put(key, value);
             }
-            store.apply(store.applied() + 1, batch);
-            states.add(State.of(store));
+            writer.defer(batch);
+            Applied now = writer.applied();
+            batch.writes()
+                    .forEach((key, value) -> value.ifPresentOrElse(
+                            bytes -> entries.put(key, now.index() + ":" + Arrays.hashCode(bytes)),
+                            () -> entries.remove(key)));
+            states.add(new State(new LocalStore.Position(now.index(), now.hash()), Map.copyOf(entries)));
         }
     }
 

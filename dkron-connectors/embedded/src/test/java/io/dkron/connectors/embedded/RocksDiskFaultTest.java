@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.testing.Seeds;
 import java.io.BufferedReader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -58,7 +57,7 @@ class RocksDiskFaultTest {
     }
 
     private static long wholeUpTo(Path folder) {
-        try (EmbeddedStore store = NumberedBatches.open(folder, EngineType.ROCKSDB)) {
+        try (EmbeddedStore store = NumberedBatches.open(folder)) {
             return NumberedBatches.assertWhole(store);
         }
     }
@@ -112,32 +111,40 @@ class RocksDiskFaultTest {
                 .isGreaterThanOrEqualTo(3);
     }
 
+    /** @param faulty the exit code of a process that has met the fault */
     @ParameterizedTest
-    @CsvSource({"MVSTORE,rocksdb", "ROCKSDB,mvstore"})
-    void aConversionSurvivesAKillAndAPowerFailureAtEachStep(EngineType from, String to) throws Exception {
-        int exit = KILLED;
+    @CsvSource({"DISK_KILL_AT,137", "DISK_FULL_AT,1"})
+    void aConversionLosesNothingByAFaultAndAPowerFailureAtAnyStep(String fault, int faulty) throws Exception {
+        int exit = faulty;
         int step = 0;
-        while (exit == KILLED) {
+        while (exit == faulty) {
             Path folder = base.resolve("store" + ++step);
-            try (EmbeddedStore store = NumberedBatches.open(folder, from)) {
-                NumberedBatches.append(store, 10);
-            }
+            NumberedBatches.writeMvStore(folder, 10);
             FaultyDisk disk = new FaultyDisk(library, folder);
 
-            exit = disk.start(Map.of("DISK_KILL_AT", Integer.toString(step)), "convert", to)
+            exit = disk.start(Map.of(fault, Integer.toString(step), "LC_ALL", "C"), "upgrade")
                     .waitFor();
 
-            assertThat(exit).as(disk.errors()).isIn(0, KILLED);
+            assertThat(exit).as(disk.errors()).isIn(0, faulty);
+            if (exit == 1) {
+                assertThat(disk.errors()).contains("No space left on device", "make room");
+                assertThat(NumberedBatches.filesIn(folder))
+                        .map(file -> file.getFileName().toString())
+                        .containsExactly("dkron.mark", "dkron.redo", "dkron.store");
+            }
             for (Path left : List.of(disk.afterPowerFailure(base.resolve("left" + step), random), folder)) {
-                try (EmbeddedStore store = NumberedBatches.open(left, from)) {
+                try (EmbeddedStore store = NumberedBatches.open(left)) {
                     assertThat(NumberedBatches.assertWhole(store)).isEqualTo(10);
-                    assertThat(exit == KILLED || store.engine().equals(to)).isTrue();
-                    store.convert(to);
+                    assertThat(exit == faulty
+                                    || RocksPointer.read(left.resolve("dkron.store"))
+                                            .isPresent())
+                            .isTrue();
+                    store.upgrade();
                     assertThat(NumberedBatches.assertWhole(store)).isEqualTo(10);
                 }
                 assertThat(NumberedBatches.filesIn(left))
-                        .filteredOn(Files::isDirectory)
-                        .hasSize(to.equals("rocksdb") ? 1 : 0);
+                        .map(file -> file.getFileName().toString())
+                        .containsExactly("dkron.store", "rocksdb-a");
             }
         }
         assertThat(step).isGreaterThan(5);

@@ -26,8 +26,8 @@ class RocksScannerTest {
 
     @BeforeEach
     void open(@TempDir Path folder) throws IOException {
-        NumberedBatches.open(folder, EngineType.ROCKSDB).close();
-        engine = RocksEngine.open(folder.resolve("dkron.store"), new RocksScanner(0), false);
+        NumberedBatches.open(folder).close();
+        engine = RocksEngine.open(folder.resolve("dkron.store"), new RocksScanner(0));
     }
 
     @AfterEach
@@ -49,7 +49,7 @@ class RocksScannerTest {
         if (random.nextInt(3) > 0) {
             put(anyKey());
         }
-        engine.commit(engine.applied());
+        engine.commit(engine.applied(), false);
     }
 
     private List<String> list(String prefix, String from, int limit, Runnable atEach) {
@@ -80,7 +80,7 @@ class RocksScannerTest {
     @Test
     void eachListOfAnotherThreadSeesWholeCommits() {
         put("500");
-        engine.commit(engine.applied());
+        engine.commit(engine.applied(), false);
         AtomicBoolean done = new AtomicBoolean();
         CompletableFuture<Void> reader = CompletableFuture.runAsync(() -> {
             while (!done.get()) {
@@ -91,7 +91,7 @@ class RocksScannerTest {
             for (int step = 0; step < 3_000 && !reader.isDone(); step++) {
                 engine.delete(keys.pollFirst());
                 put(Integer.toString(random.nextInt(50)));
-                engine.commit(engine.applied());
+                engine.commit(engine.applied(), false);
                 assertThat(list("", "", 3, () -> {})).containsExactlyElementsOf(keys);
             }
         } finally {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.LocalStore;
+import io.dkron.core.store.StoreDamagedException;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.testing.Seeds;
 import java.io.ByteArrayInputStream;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +40,7 @@ class RocksStoreTest {
     }
 
     private EmbeddedStore open() {
-        return NumberedBatches.open(folder(), EngineType.ROCKSDB);
+        return NumberedBatches.open(folder());
     }
 
     private static byte[] image(LocalStore store) throws IOException {
@@ -59,10 +62,10 @@ class RocksStoreTest {
     /** Leaves 20 batches in a table file, and 20 forced ones in the log. */
     private void writeAndKill() throws IOException {
         Path running = base.resolve("running");
-        try (EmbeddedStore store = NumberedBatches.open(running, EngineType.ROCKSDB)) {
+        try (EmbeddedStore store = NumberedBatches.open(running)) {
             NumberedBatches.append(store, 20);
         }
-        try (EmbeddedStore store = NumberedBatches.open(running, EngineType.ROCKSDB)) {
+        try (EmbeddedStore store = NumberedBatches.open(running)) {
             NumberedBatches.append(store, 20);
             store.sync();
             try (Stream<Path> all = Files.walk(running)) {
@@ -150,33 +153,88 @@ class RocksStoreTest {
     }
 
     @Test
-    void aStoreKeepsItsEngineUntilItIsConvertedAndComesBackEqual() throws IOException {
-        byte[] before;
-        try (EmbeddedStore store = NumberedBatches.open(folder(), EngineType.MVSTORE)) {
-            NumberedBatches.append(store, 150);
-            before = image(store);
+    void onlyItsOwnerMayReadTheFileAlsoOneThatWasOpenBefore() throws IOException {
+        Path file = folder().resolve("dkron.store");
+        for (int start = 0; start < 2; start++) {
+            open().close();
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                    .isEqualTo("rw-------");
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         }
-        for (String engine : List.of("rocksdb", "mvstore")) {
-            try (EmbeddedStore store = open()) {
-                assertThat(store.engine()).isNotEqualTo(engine);
-                store.convert(engine);
-            }
-            try (EmbeddedStore store = NumberedBatches.open(folder(), EngineType.MVSTORE)) {
-                assertThat(store.engine()).isEqualTo(engine);
-                assertThat(image(store)).isEqualTo(before);
-            }
-        }
-        assertThat(NumberedBatches.filesIn(folder()))
-                .map(file -> file.getFileName().toString())
-                .containsExactly("dkron.mark", "dkron.store");
     }
 
-    @ParameterizedTest
-    @CsvSource({"MVSTORE,ROCKSDB", "ROCKSDB,MVSTORE", "ROCKSDB,ROCKSDB"})
-    void anImageOfEitherEngineReplacesAStoreUnlessItIsDamaged(EngineType sender, EngineType receiver)
-            throws IOException {
-        try (EmbeddedStore from = NumberedBatches.open(base.resolve("other"), sender);
-                EmbeddedStore to = NumberedBatches.open(folder(), receiver)) {
+    @Test
+    void anMvStoreFileIsLockedAndUnchangedWhileItIsRead() throws IOException {
+        NumberedBatches.writeMvStore(folder(), 20);
+        Map<Path, Integer> before = checksums();
+
+        try (EmbeddedStore store = open()) {
+            assertThat(NumberedBatches.assertWhole(store)).isEqualTo(20);
+            assertThat(image(store)).isNotEmpty();
+            assertThatThrownBy(this::open).hasMessageContaining("in use");
+        }
+
+        assertThat(checksums()).isEqualTo(before);
+    }
+
+    @Test
+    void theFirstWriteConvertsAnMvStoreFile() throws IOException {
+        NumberedBatches.writeMvStore(folder(), 150);
+
+        try (EmbeddedStore store = open()) {
+            NumberedBatches.append(store, 1);
+        }
+
+        assertThat(NumberedBatches.filesIn(folder()))
+                .map(file -> file.getFileName().toString())
+                .containsExactly("dkron.mark", "dkron.store", "rocksdb-a");
+        try (EmbeddedStore store = open()) {
+            assertThat(NumberedBatches.assertWhole(store)).isEqualTo(151);
+        }
+    }
+
+    @Test
+    void aConversionWithoutEnoughRoomSaysHowMuchItNeedsAndWritesNothing() throws IOException {
+        NumberedBatches.writeMvStore(folder(), 100);
+        Map<Path, Integer> before = checksums();
+        StoreDirectory directory = new StoreDirectory(folder());
+        StoreEngine old = directory.open();
+
+        assertThatThrownBy(() -> StoreConverter.copy(old, directory, 17 << 20))
+                .isInstanceOf(StoreException.class)
+                .hasMessageFindingMatch("needs 2\\d MB, but only 17 MB are free");
+
+        directory.close(old);
+        assertThat(checksums()).isEqualTo(before);
+    }
+
+    @Test
+    void aDamagedMvStoreFileIsNotConverted() throws IOException {
+        try (MvStoreWriter writer = new MvStoreWriter(folder())) {
+            for (int index = 1; index <= 30; index++) {
+                writer.defer(NumberedBatches.batch(index));
+            }
+            writer.commit();
+            writer.force();
+            writer.commit(new Batch()); // its header shows the force, so that opening does not read the damage
+        }
+        Path file = folder().resolve("dkron.store");
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(file, bytes);
+        Map<Path, Integer> before = checksums();
+
+        try (EmbeddedStore store = open()) {
+            assertThatThrownBy(store::upgrade).isInstanceOf(StoreDamagedException.class);
+        }
+
+        assertThat(checksums()).isEqualTo(before);
+    }
+
+    @Test
+    void anImageReplacesAStoreUnlessItIsDamaged() throws IOException {
+        try (EmbeddedStore from = NumberedBatches.open(base.resolve("other"));
+                EmbeddedStore to = open()) {
             to.apply(1, new Batch().put("old", new byte[1]));
             for (int round = 0; round < 2; round++) {
                 NumberedBatches.append(from, 60);
@@ -194,10 +252,9 @@ class RocksStoreTest {
             NumberedBatches.append(to, 1);
         }
         try (EmbeddedStore again = open()) {
-            assertThat(again.engine()).isEqualTo(receiver.text());
             assertThat(NumberedBatches.assertWhole(again)).isEqualTo(121);
         }
-        assertThat(NumberedBatches.filesIn(folder())).hasSize(receiver == EngineType.ROCKSDB ? 3 : 2);
+        assertThat(NumberedBatches.filesIn(folder())).hasSize(3);
     }
 
     /** A stream that does something each time that the image gives it bytes. */
@@ -229,6 +286,7 @@ class RocksStoreTest {
      * @param size of a value; the larger one needs several levels
      * @param flushes four make RocksDB move the records to its last level
      */
+    @Tag("F48")
     @ParameterizedTest
     @CsvSource({"300,1", "300,4", "3000,1"})
     void theSpaceOfDeletedRecordsComesBack(int size, int flushes) {

@@ -15,8 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StoreDamageTest {
     @TempDir
@@ -24,13 +23,11 @@ class StoreDamageTest {
 
     private long now = System.nanoTime();
 
-    private EmbeddedStore filled(EngineType engine) {
-        try (EmbeddedStore store = NumberedBatches.open(folder, engine)) {
-            NumberedBatches.append(store, 30);
-            store.sync(); // an opening verifies what may not have been forced
-            NumberedBatches.append(store, 1);
+    private EmbeddedStore filled() {
+        try (EmbeddedStore store = NumberedBatches.open(folder)) {
+            NumberedBatches.append(store, 31);
         }
-        return NumberedBatches.open(folder, engine);
+        return NumberedBatches.open(folder);
     }
 
     /** Flips a bit in the middle of the largest file with this in its name. */
@@ -56,9 +53,9 @@ class StoreDamageTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ROCKSDB,.sst", "ROCKSDB,.log", "ROCKSDB,MANIFEST", "MVSTORE,dkron.store"})
-    void theCheckReportsDamageThatNothingReadsUntilItIsGone(EngineType engine, String file) throws IOException {
-        try (EmbeddedStore store = filled(engine)) {
+    @ValueSource(strings = {".sst", ".log", "MANIFEST"})
+    void theCheckReportsDamageThatNothingReadsUntilItIsGone(String file) throws IOException {
+        try (EmbeddedStore store = filled()) {
             NumberedBatches.append(store, 3);
             flip(file);
             assertThat(store.damage()).isEmpty();
@@ -77,7 +74,7 @@ class StoreDamageTest {
 
     @Test
     void theCheckRestsBetweenPassesAndDoesNotTrustTheCache() throws IOException {
-        try (EmbeddedStore store = filled(EngineType.ROCKSDB)) {
+        try (EmbeddedStore store = filled()) {
             now = System.nanoTime();
             NumberedBatches.assertWhole(store);
             checkFor(store, 60);
@@ -91,10 +88,9 @@ class StoreDamageTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(EngineType.class)
-    void flushesAndCompactionsDuringAPassAreNoDamage(EngineType engine) {
-        try (EmbeddedStore store = filled(engine)) {
+    @Test
+    void flushesAndCompactionsDuringAPassAreNoDamage() {
+        try (EmbeddedStore store = filled()) {
             for (int i = 0; i < 40; i++) {
                 NumberedBatches.append(store, 25);
                 now += Duration.ofDays(1).toNanos();
@@ -104,12 +100,11 @@ class StoreDamageTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"ROCKSDB,.sst", "MVSTORE,dkron.store"})
-    void aWriteThatFailsOfDamageSaysSo(EngineType engine, String file) throws IOException {
-        filled(engine).close();
-        flip(file);
-        try (EmbeddedStore store = NumberedBatches.open(folder, engine)) {
+    @Test
+    void aWriteThatFailsOfDamageSaysSo() throws IOException {
+        filled().close();
+        flip(".sst");
+        try (EmbeddedStore store = NumberedBatches.open(folder)) {
             CommitResult result;
             do {
                 result = store.apply(store.applied() + 1, NumberedBatches.batch(store.applied() + 1));
@@ -122,7 +117,7 @@ class StoreDamageTest {
 
     @Test
     void damageThatASnapshotMeetsIsRemembered() throws IOException {
-        try (EmbeddedStore store = filled(EngineType.ROCKSDB)) {
+        try (EmbeddedStore store = filled()) {
             flip(".sst");
 
             assertThatThrownBy(() -> store.writeImage(OutputStream.nullOutputStream()))

@@ -87,19 +87,21 @@ class TornCommitTest {
     /** The file of a store with these batches after its last force. */
     private byte[] killedAfter(List<Batch> unforced) throws IOException {
         left = Files.createDirectories(folder.resolve("left")).resolve("dkron.store");
-        try (EmbeddedStore store = open(folder.resolve("whole"))) {
+        try (MvStoreWriter store = new MvStoreWriter(folder.resolve("whole"))) {
             for (int i = 1; i <= FORCED; i++) {
-                store.apply(i, List.of(round(i)));
+                store.commit(round(i));
             }
-            store.sync();
-            unforced.forEach(batch -> store.apply(store.applied() + 1, List.of(batch)));
+            store.force();
+            for (Batch batch : unforced) {
+                store.commit(batch);
+            }
             Files.copy(folder.resolve("whole/dkron.store"), left);
         }
         return Files.readAllBytes(left);
     }
 
     private static EmbeddedStore open(Path place) {
-        return EmbeddedStore.open(place, true, Duration.ofSeconds(10), 0); // a commit for each batch
+        return EmbeddedStore.open(place, true, Duration.ofSeconds(10));
     }
 
     private static Batch round(int number) {

@@ -14,7 +14,7 @@ class ValueTypeTest {
 
     private static ByteBuffer written(StoredValue... values) {
         WriteBuffer buffer = new WriteBuffer(1000);
-        ValueType.INSTANCE.write(buffer, values, values.length);
+        MvStoreWriter.VALUES.write(buffer, values, values.length);
         ByteBuffer bytes = buffer.getBuffer().flip();
         return ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
     }

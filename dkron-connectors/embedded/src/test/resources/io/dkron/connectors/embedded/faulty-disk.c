@@ -3,6 +3,7 @@
  * DISK_RECORDS/journal what would be on the disk, and keeps a link to each such file in DISK_RECORDS/inodes.
  *
  * DISK_KILL_AT  the number of the force before which the process is killed
+ * DISK_FULL_AT  the number of the force after which writes fail
  * DISK_IGNORE   the end of the names of files whose forces are dropped
  * While DISK_RECORDS/full exists, writes fail. While DISK_RECORDS/broken exists, forces do.
  */
@@ -21,7 +22,7 @@
 #include <unistd.h>
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static long forces;
+static _Atomic long forces;
 
 static int is_watched(int fd, char *path) {
     char link[32];
@@ -85,7 +86,8 @@ int fsync(int fd) {
     }
     pthread_mutex_lock(&lock);
     const char *kill_at = getenv("DISK_KILL_AT");
-    if (kill_at && ++forces == atol(kill_at)) {
+    forces++;
+    if (kill_at && forces == atol(kill_at)) {
         raise(SIGKILL);
     }
     FILE *journal = fopen(record(name, "journal"), "a");
@@ -104,9 +106,14 @@ int fdatasync(int fd) {
     return fsync(fd);
 }
 
+static int is_full(void) {
+    const char *full_at = getenv("DISK_FULL_AT");
+    return (full_at && forces >= atol(full_at)) || is_set("full");
+}
+
 ssize_t write(int fd, const void *bytes, size_t count) {
     char path[PATH_MAX];
-    if (fd > STDERR_FILENO && is_set("full") && is_watched(fd, path)) {
+    if (fd > STDERR_FILENO && is_full() && is_watched(fd, path)) {
         syscall(SYS_write, fd, bytes, count / 2); /* a disk fills up in the middle of a write */
         errno = ENOSPC;
         return -1;

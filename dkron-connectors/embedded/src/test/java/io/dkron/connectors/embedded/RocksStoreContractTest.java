@@ -1,8 +1,0 @@
-package io.dkron.connectors.embedded;
-
-class RocksStoreContractTest extends EmbeddedStoreContractTest {
-    @Override
-    EngineType engine() {
-        return EngineType.ROCKSDB;
-    }
-}
