@@ -11,7 +11,7 @@
     <artifactId>dkron-rocksdb</artifactId>
     <packaging>jar</packaging>
     <name>Dkron :: Connectors :: RocksDB</name>
-    <description>RocksDB's classes with its native libraries for common platforms, a third of the size of all.</description>
+    <description>RocksDB's classes with its native libraries for 64-bit Linux and macOS.</description>
 
     <dependencies>
         <dependency>
@@ -34,7 +34,7 @@
                         </goals>
                         <configuration>
                             <includeArtifactIds>rocksdbjni</includeArtifactIds>
-                            <includes>org/**,*-linux64*,*-linux-aarch64*,*-osx-*</includes>
+                            <includes>org/**,*-linux64*,*-linux-*,*-osx-*</includes>
                             <outputDirectory>${project.build.outputDirectory}</outputDirectory>
                         </configuration>
                     </execution>
