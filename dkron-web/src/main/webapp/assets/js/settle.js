@@ -19,6 +19,7 @@ import { say } from './words.js';
  * @param {Target} target
  */
 export async function settleRuns({ job, execution, job_deleted: deleted, overdue }) {
+    /** @type {string[] | null} */
     const ids = execution ? [execution] : await doing(null, 'settle.failed', job, () => readLost(job));
     if (ids === null) {
         return;
