@@ -41,6 +41,7 @@ class CallRulesTest {
             Map.entry("dkron.rpc.Operator/AcceptRollback", SERVERS),
             Map.entry("dkron.rpc.Restore/Describe", SERVERS),
             Map.entry("dkron.rpc.Restore/Run", SERVERS),
+            Map.entry("dkron.rpc.SecretKeys/Fetch", SERVERS),
             Map.entry("dkron.rpc.Group/About", SERVERS),
             Map.entry("dkron.rpc.Group/Found", SERVERS),
             Map.entry("dkron.rpc.Group/Admit", SERVERS),
