@@ -9,7 +9,9 @@ import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.Manual;
 import io.dkron.tests.support.Node;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,14 +28,26 @@ final class ExecutorBench implements AutoCloseable {
     final Api api;
 
     private final Cluster cluster;
+    private final Path folder;
     private final Path login;
     private final List<Node> agents = new ArrayList<>();
 
     ExecutorBench(Path folder, Path login) {
+        this.folder = folder;
         this.login = login;
         cluster = Cluster.of(folder, 1, 0, Optional.empty());
         server = cluster.servers().get(0);
+        logClasses(server);
         api = server.api();
+    }
+
+    private void logClasses(Node node) {
+        node.addJavaOption("-Xlog:class+load:file=" + folder.resolve("classes-%p.log"));
+    }
+
+    /** From a log, since jcmd stops the JVM, and on a busy machine the cluster then takes the node for failed. */
+    String loadedClasses(Node node) throws IOException {
+        return Files.readString(folder.resolve("classes-" + node.pid() + ".log"));
     }
 
     void start() {
@@ -67,6 +81,7 @@ final class ExecutorBench implements AutoCloseable {
                 "--kubernetes-namespaces=batch",
                 "--kubernetes-namespaces=default:forbidden",
                 "--kubernetes-templates=batch/open-*"));
+        logClasses(agent());
         agent().start();
         await().atMost(TIMEOUT).until(() -> Cluster.members(server, "alive").contains(agent().name()));
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dkron.tests.support.Command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,15 +63,12 @@ class KubernetesExecutorIT {
         until(() -> kubectl.run("get quota none -o jsonpath={.status.used}").contains(resource));
     }
 
-    private static String classes(long pid) {
-        return Command.run(System.getProperty("java.home") + "/bin/jcmd", Long.toString(pid), "VM.class_hierarchy");
-    }
-
     @Test
     @Order(0)
-    void theFirstRunLoadsTheClientAndLeavesNothingBehind() {
-        assertThat(classes(dkron.server.pid()).contains("io.dkron.kubernetes.")).isFalse();
-        assertThat(classes(dkron.agent().pid()).contains("KubernetesClientImpl"))
+    void theFirstRunLoadsTheClientAndLeavesNothingBehind() throws IOException {
+        assertThat(dkron.loadedClasses(dkron.server).contains("io.dkron.kubernetes."))
+                .isFalse();
+        assertThat(dkron.loadedClasses(dkron.agent()).contains("KubernetesClientImpl"))
                 .isFalse();
 
         dkron.run(job(
@@ -85,7 +81,7 @@ class KubernetesExecutorIT {
                 "mem_limit=1.5Gi"));
         String pod = kubernetes.runPod("first", "1 hunter22\n");
 
-        assertThat(classes(dkron.agent().pid()).contains("KubernetesClientImpl"))
+        assertThat(dkron.loadedClasses(dkron.agent()).contains("KubernetesClientImpl"))
                 .isTrue();
         JsonNode job = kubectl.list("jobs", "first").get(0);
         String name = job.at("/metadata/name").asText();

@@ -31,6 +31,7 @@ public final class Node extends NodeProcess {
     private Path distribution = Distribution.home();
     private volatile boolean paused;
     private volatile long resumed = Long.MIN_VALUE;
+    private String javaOptions = "";
 
     /**
      * @param host the machine it is on; empty: this one
@@ -93,11 +94,16 @@ public final class Node extends NodeProcess {
         }
         command.addAll(flags.get());
         command.addAll(List.of(more));
-        String flags =
-                System.getenv().getOrDefault("DKRON_JAVA_OPTS", "") + " -Ddkron.noop-executor=true"; // for benchmarks
+        String flags = System.getenv().getOrDefault("DKRON_JAVA_OPTS", "") + javaOptions
+                + " -Ddkron.noop-executor=true"; // for benchmarks
         // Most clusters of the tests have no key. A variable, since an older release would refuse the flag.
         run(command, Map.of("DKRON_JAVA_OPTS", flags, "DKRON_TRUSTED_NETWORK", "true"));
         return this;
+    }
+
+    /** Adds an option of the JVM for later starts. */
+    public void addJavaOption(String option) {
+        javaOptions += " " + option;
     }
 
     /** Starts the process and waits until it is ready. */
