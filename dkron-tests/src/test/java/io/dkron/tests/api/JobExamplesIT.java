@@ -178,7 +178,7 @@ class JobExamplesIT {
                 }
             }
         }
-        shown.addAll(List.of("situation", "pipeline")); // only on request, and explained on other pages
+        shown.addAll(List.of("situation", "uid", "pipeline")); // only on request, and explained on other pages
         assertThat(shown).isEqualTo(described(field -> field.path("readOnly").asBoolean()));
     }
 
