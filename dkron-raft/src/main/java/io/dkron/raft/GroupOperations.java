@@ -71,14 +71,6 @@ final class GroupOperations implements RaftOperations {
     }
 
     @Override
-    public List<String> serverIds() {
-        return group.member().stream()
-                .flatMap(member -> Stream.concat(member.members().stream(), member.present().stream()))
-                .distinct()
-                .toList();
-    }
-
-    @Override
     public CompletionStage<Answer> remove(String server) {
         return change(server, this::removeHere, GroupChange.REMOVE);
     }

@@ -64,9 +64,6 @@ public interface RaftOperations {
 
     Status status();
 
-    /** The ids of the servers in {@link #status}, in any order. Cheap enough for each request. */
-    List<String> serverIds();
-
     /** Removes a server. @param server its Raft id or node name */
     CompletionStage<Answer> remove(String server);
 

@@ -72,7 +72,7 @@ class MembershipTest extends SeveralServers {
 
         voters(a, 3);
         copied("meanwhile");
-        assertThat(a.group().operations().serverIds()).doesNotContain(old);
+        assertThat(a.group().operations().status().servers()).map(RaftOperations.Server::id).doesNotContain(old);
     }
 
     @Test

@@ -15,7 +15,6 @@ import io.dkron.server.backup.RestoreTarget;
 import io.dkron.server.service.job.HistoryService;
 import io.dkron.server.service.memory.Heap;
 import io.dkron.server.service.route.Consistency;
-import io.dkron.server.service.route.FeatureGate;
 import java.time.InstantSource;
 import java.util.List;
 
@@ -28,7 +27,6 @@ record BackupComponents(BackupService backups, RestoreService restores, RestoreR
             LeaderComponents leading,
             Consistency consistency,
             HistoryService history,
-            FeatureGate features,
             InstantSource clock) {}
 
     static BackupComponents of(ServerParts parts, Context context) {
@@ -42,7 +40,6 @@ record BackupComponents(BackupService backups, RestoreService restores, RestoreR
                 context.store(),
                 context.leading().writer(),
                 context.leading().takeovers(),
-                context.features(),
                 context.copy().secrets()::keyIds,
                 new CopiedAccess(context.copy().accounts(), context.copy().secrets()),
                 () -> PortGuard.mayHaveLogin(settings, parts.cluster().peers()),

@@ -22,6 +22,7 @@ import io.dkron.core.store.Layout;
 import io.dkron.core.store.Store;
 import io.dkron.core.verdict.OutcomeMaintainer;
 import io.dkron.core.verdict.VerdictReader;
+import io.dkron.raft.RaftOperations;
 import io.dkron.server.leader.ChainRunCleanup;
 import io.dkron.server.leader.Dispatcher;
 import io.dkron.server.leader.Election;
@@ -31,6 +32,7 @@ import io.dkron.server.leader.Engines;
 import io.dkron.server.leader.ExecutionLists;
 import io.dkron.server.leader.HistoryCleanup;
 import io.dkron.server.leader.LeaderAuthority;
+import io.dkron.server.leader.MigrationGate;
 import io.dkron.server.leader.OutcomeCleanup;
 import io.dkron.server.leader.Performers;
 import io.dkron.server.leader.Processing;
@@ -53,6 +55,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -84,6 +87,7 @@ final class LeaderComponents {
      * @param guard the store
      * @param copy the engine shares its jobs, and runs get its secrets
      * @param outputs outputs of runs, wherever they are
+     * @param backUp writes the backup before a migration
      */
     LeaderComponents(
             ServerParts parts,
@@ -92,7 +96,8 @@ final class LeaderComponents {
             ReadSide copy,
             EngineClock clock,
             ServerMetrics metrics,
-            NodeOutputs outputs) {
+            NodeOutputs outputs,
+            Consumer<LeaderRecord> backUp) {
         this.parts = parts;
         this.guard = guard;
         this.model = copy.model();
@@ -109,7 +114,10 @@ final class LeaderComponents {
                 System::nanoTime,
                 performers,
                 parts.answers());
-        takeovers = new Takeovers(guard, election, layout, node, this::clusterId, parts.agent()::fence, model, clock);
+        MigrationGate gate =
+                new MigrationGate(() -> parts.cluster().peers().all(), this::transferTo, backUp, System::nanoTime);
+        takeovers =
+                new Takeovers(guard, election, layout, node, this::clusterId, parts.agent()::fence, model, clock, gate);
         writer = new StoreWriter(guard, takeovers, trust, System::nanoTime, loop::tell, metrics::electionFailed);
         dispatcher = new Dispatcher(
                 parts.agent().calls(),
@@ -321,6 +329,20 @@ final class LeaderComponents {
         if (writer.eligible() && model.tooMuch().isPresent() && transfer()) {
             LOG.log(Level.WARNING, "leadership transferred: the jobs do not fit into the memory of this server");
         }
+    }
+
+    /** With an external store, those servers take the leadership by themselves. */
+    private void transferTo(List<String> servers) {
+        parts.cluster().raft().ifPresent(raft -> {
+            for (String server : servers) {
+                RaftOperations.Answer answer =
+                        raft.promote(server).toCompletableFuture().join();
+                if (answer.change() == RaftOperations.Change.DONE || !writer.eligible()) {
+                    return;
+                }
+                LOG.log(Level.INFO, "leadership not transferred to={0} reason=\"{1}\"", server, answer.detail());
+            }
+        });
     }
 
     private boolean transfer() {

@@ -2,8 +2,6 @@ package io.dkron.server;
 
 import io.dkron.core.cluster.Member;
 import io.dkron.core.engine.Event;
-import io.dkron.core.feature.FeatureHold;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.server.cluster.ClusterEvents;
 import io.dkron.server.cluster.Membership;
 import io.dkron.server.leader.EngineLoop;
@@ -33,9 +31,7 @@ final class MemberNews implements Runnable {
         MemberChange.between(last, members).forEach(metrics::memberChanged);
         last = members;
         List<Member> outlook = membership.outlook();
-        FeatureSet supported = membership.supportedByAll();
-        FeatureHold hold = membership.hold();
-        loop.tell(now -> new Event.Members(now, outlook, supported, hold));
+        loop.tell(now -> new Event.Members(now, outlook));
         events.run();
     }
 }

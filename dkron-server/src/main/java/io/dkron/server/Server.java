@@ -26,6 +26,7 @@ import io.dkron.server.access.CatchUpGate;
 import io.dkron.server.audit.LoginAudit;
 import io.dkron.server.backup.BackupService;
 import io.dkron.server.backup.BackupStatus;
+import io.dkron.server.backup.MigrationBackup;
 import io.dkron.server.backup.RestoreService;
 import io.dkron.server.backup.Restores;
 import io.dkron.server.cluster.Clusters;
@@ -69,7 +70,6 @@ import io.dkron.server.service.queue.QueueMetrics;
 import io.dkron.server.service.queue.QueueService;
 import io.dkron.server.service.route.Consistency;
 import io.dkron.server.service.route.Deadlines;
-import io.dkron.server.service.route.FeatureGate;
 import io.dkron.server.service.route.LaggingAnswers;
 import io.dkron.server.service.route.LeaderRoute;
 import io.dkron.server.service.route.SettlingRoute;
@@ -122,7 +122,6 @@ public final class Server {
     private final LeaderComponents leading;
     private final OutcomeCleanup outcomes;
     private final Membership membership;
-    private final FeatureGate features;
     private final VitalLoops loops;
     private final ServerReadiness readiness;
     private final JobService jobs;
@@ -180,10 +179,10 @@ public final class Server {
                         name -> channels.flatMap(to -> to.node(name)),
                         System::nanoTime),
                 this::workers);
-        leading = new LeaderComponents(parts, layout, guard, copy, clocks.engine(), metrics, outputs);
+        leading = new LeaderComponents(
+                parts, layout, guard, copy, clocks.engine(), metrics, outputs, this::backUpBeforeMigration);
         membership = new Membership(
                 parts.cluster(), parts.agent(), copy.model(), leading.writer(), clocks::offsets, parts.workers());
-        features = new FeatureGate(membership::serversWithout, membership::whyHeld);
         planning = new PlanningGate(
                 copy.forPlanning(
                         guard, layout, leading::leads, () -> situations().verdicts()),
@@ -198,7 +197,7 @@ public final class Server {
         }
         RemoteRoute.Parts routing = new RemoteRoute.Parts(
                 leading::leads,
-                features.before(planning.before(leading.loop()::ask)),
+                planning.before(leading.loop()::ask),
                 this::leaderElsewhere,
                 copy.applied(),
                 lagging,
@@ -209,7 +208,7 @@ public final class Server {
                 storeTrouble,
                 clocks.agent(),
                 this::patience);
-        LeaderRoute route = new SettlingRoute(features.before(new RemoteRoute(routing)), stalls, parts.answers());
+        LeaderRoute route = new SettlingRoute(new RemoteRoute(routing), stalls, parts.answers());
         direct = new DirectRoute(routing);
         workers = new WorkerService(
                 route, direct, parts.agent().telemetry().traces().on());
@@ -264,9 +263,7 @@ public final class Server {
                         records -> new ResumePreparer(verdictReader()).confirm(records),
                         parts.workers()));
         backups = BackupComponents.of(
-                parts,
-                new BackupComponents.Context(
-                        guard, copy, leading, barrier, store.history(), features, clocks.engine()));
+                parts, new BackupComponents.Context(guard, copy, leading, barrier, store.history(), clocks.engine()));
         access = copy.access(parts, route, gate);
         upkeep = new UpkeepComponents(parts, guard, copy, access, backups.backups());
         upkeep.register(metrics);
@@ -398,6 +395,10 @@ public final class Server {
                                 .count()
                         <= 1;
         return quiet ? QUIET_LOOK_EACH : LOOK_EACH;
+    }
+
+    private void backUpBeforeMigration(LeaderRecord stored) {
+        MigrationBackup.write(parts.settings(), backups.backups(), stored);
     }
 
     private VerdictReader verdictReader() {
@@ -630,8 +631,7 @@ public final class Server {
     /** Handles requests that other servers forward to this one. */
     ForwardService forwarding() {
         return new ForwardService(
-                features.before(
-                        planning.before((request, event) -> leading.loop().ask(request, event, parts.workers()))),
+                planning.before((request, event) -> leading.loop().ask(request, event, parts.workers())),
                 copy.applied()::get,
                 barrier::confirmedIndex,
                 new Deadlines(stalls, clocks.engine(), this::position));

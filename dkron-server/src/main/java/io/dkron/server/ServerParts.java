@@ -5,9 +5,8 @@ import io.dkron.agent.gossip.SelfMember;
 import io.dkron.agent.node.NodeData;
 import io.dkron.agent.rpc.RpcSecurity;
 import io.dkron.core.cluster.Member;
-import io.dkron.core.config.Setting;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.config.Settings;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.store.Layout;
 import io.dkron.server.cluster.ClusterPart;
 import io.dkron.server.leader.EngineLoop;
@@ -94,10 +93,7 @@ public record ServerParts(
         attributes.put(
                 Peer.EXECUTORS, agent.executors().keySet().stream().sorted().collect(Collectors.joining(",")));
         attributes.put(Peer.TASKS, "yes");
-        attributes.put(Peer.FEATURES, FeatureSet.SUPPORTED.text());
-        if (settings.bool(Setting.HOLD_FEATURES)) {
-            attributes.put(Peer.HOLD_FEATURES, "yes");
-        }
+        attributes.put(Peer.FEATURES, StoreFormat.ANNOUNCEMENT);
         attributes.put(Peer.JOBS_HEAP, Long.toString(Heap.forJobs()));
         return new Peer(member, identity.starts(), Optional.empty(), attributes);
     }

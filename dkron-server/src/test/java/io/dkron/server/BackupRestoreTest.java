@@ -16,6 +16,7 @@ import io.dkron.core.backup.DroppedWork;
 import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.backup.RestoreSummary;
 import io.dkron.core.cluster.LeaderRecord;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Outcome;
@@ -24,7 +25,6 @@ import io.dkron.core.engine.ScheduleTimetables;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.Termination;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -211,7 +211,7 @@ class BackupRestoreTest {
         byte[] backup = node.backup();
         node.save(manual("newer"), JobService.SaveMode.STORE);
         long term = node.server.cluster().term();
-        byte[] ofLaterVersion = Backups.file(Map.of(), commit().using(FeatureSet.parse("time-travel")), Instant.EPOCH);
+        byte[] ofLaterVersion = Backups.file(Map.of(), commit().with(StoreFormat.parse("format-99")), Instant.EPOCH);
 
         assertFails(() -> node.restore(backup, PLAIN), Reason.NOT_EMPTY, "the job newer");
         assertFails(

@@ -3,7 +3,7 @@ package io.dkron.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.dkron.agent.gossip.Peer;
+import com.google.protobuf.ByteString;
 import io.dkron.agent.node.NodeData;
 import io.dkron.agent.rpc.RpcClients;
 import io.dkron.agent.rpc.RpcServer;
@@ -34,7 +34,6 @@ import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.rpc.ForwardService;
 import io.dkron.server.rpc.LeaderBarrier;
 import io.dkron.server.rpc.RemoteRoute;
-import io.dkron.server.service.cluster.FeatureStatus;
 import io.dkron.server.service.execution.ExecutionService;
 import io.dkron.server.service.execution.KnownExecutions;
 import io.dkron.server.service.execution.RunAnswer;
@@ -135,25 +134,14 @@ class FollowerTest {
         later.shutdownNow();
     }
 
-    /** This follower has no gate, like one that has not heard of the old server yet. */
     @Test
-    void p26TheLeaderRefusesAFeatureThatAFollowerLetPass() {
-        JobDefinition close = job("close").schedule("0 0 0 L-3W * ?").build();
-        Peer upgraded = cluster.peers().self();
-        cluster.peers().update(self -> self.with(Map.of()));
+    void p26TheLeaderTakesNoChangeFromAnOlderServer() {
+        service.asRelease1 = true;
 
-        assertThat(save(close))
-                .isInstanceOfSatisfying(
-                        Outcome.NeedsUpgrade.class,
-                        refusal -> assertThat(refusal.reason()).contains("L-3W: node1."));
-        assertThat(leader.cluster().features()).noneMatch(FeatureStatus::inUse);
+        assertThat(save(job("a").build())).isInstanceOf(Outcome.NoLeader.class);
 
-        cluster.peers().update(self -> upgraded);
-        assertThat(save(close)).isInstanceOf(Outcome.Saved.class);
-        assertThat(leader.cluster().features())
-                .filteredOn(FeatureStatus::inUse)
-                .extracting(FeatureStatus::name)
-                .containsExactly("weekday-before-last-day");
+        assertThat(service.asked).isTrue();
+        assertThat(leader.jobs().exists("a")).isFalse();
     }
 
     @Test
@@ -570,12 +558,28 @@ class FollowerTest {
         private volatile boolean always;
         private volatile boolean deaf;
         private volatile boolean asked;
+        private volatile boolean asRelease1;
 
         @Override
         public StreamObserver<ForwardPart> ask(StreamObserver<ForwardPart> answer) {
             asked = true;
             if (deaf) {
                 return new Silent();
+            }
+            if (asRelease1) {
+                StreamObserver<ForwardPart> request = to.ask(answer);
+                return new Silent() {
+                    @Override
+                    public void onNext(ForwardPart part) {
+                        request.onNext(part);
+                        // Of two values of a field, the last one counts. This is field 53, the format, with its
+                        // default.
+                        request.onNext(ForwardPart.newBuilder()
+                                .setBytes(ByteString.fromHex("a80300"))
+                                .build());
+                        request.onCompleted();
+                    }
+                };
             }
             if (!losing) {
                 return to.ask(answer);
@@ -608,7 +612,7 @@ class FollowerTest {
     }
 
     /** Hears everything and answers nothing. */
-    private static final class Silent implements StreamObserver<ForwardPart> {
+    private static class Silent implements StreamObserver<ForwardPart> {
         @Override
         public void onNext(ForwardPart part) {}
 

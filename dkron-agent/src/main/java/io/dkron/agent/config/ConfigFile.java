@@ -2,6 +2,7 @@ package io.dkron.agent.config;
 
 import io.dkron.agent.platform.Platform;
 import io.dkron.core.config.ListText;
+import io.dkron.core.config.RemovedSettings;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.SettingSource;
 import io.dkron.core.config.SettingType;
@@ -103,10 +104,10 @@ public final class ConfigFile implements SettingSource {
                 .map(Setting::key)
                 .toList();
         List<String> misses = unknown.stream()
-                .flatMap(key ->
-                        NearestName.of(key, known)
-                                .map(name -> "unknown key " + key + "; did you mean " + name + "?")
-                                .stream())
+                .flatMap(key -> NearestName.of(key, known)
+                        .map(name -> "unknown key " + key + "; did you mean " + name + "?")
+                        .or(() -> RemovedSettings.advice(key).map(advice -> key + " " + advice))
+                        .stream())
                 .toList();
         if (!misses.isEmpty()) {
             throw new ConfigFileException(path + ": " + String.join(" And ", misses));

@@ -21,11 +21,14 @@ final class JoinRequests {
      */
     static final int MAX_WELCOMES_PER_SECOND = 16;
 
+    private static final long JOINING_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final GossipContext context;
     private final NewsMerger merger;
     private final Neighbours neighbours;
     private final Heartbeats heartbeats;
     private final RateLimitedLog log = new RateLimitedLog(System::nanoTime);
+    private final long started;
     private int recentWelcomes;
 
     JoinRequests(GossipContext context, NewsMerger merger, Neighbours neighbours, Heartbeats heartbeats) {
@@ -33,6 +36,7 @@ final class JoinRequests {
         this.merger = merger;
         this.neighbours = neighbours;
         this.heartbeats = heartbeats;
+        started = context.now();
     }
 
     /** A node greets this one. */
@@ -57,6 +61,24 @@ final class JoinRequests {
     void refuseOtherCluster(IpAddress from, Packet packet) {
         String text = Admission.otherCluster(packet.cluster(), context.table().cluster());
         refuse(from, packet, new Admission.Refusal(Admission.Reason.CLUSTER, text, Optional.empty()));
+    }
+
+    /**
+     * A node of a preview sent something. If that is a server and this node has only just come to it, the cluster still runs the
+     * preview. This node then ends, since it would otherwise take an external store over and lock out the servers that work.
+     */
+    void refusePreview(IpAddress from, Packet packet) {
+        String text = "the node " + packet.sender().name()
+                + " runs a preview of Dkron, which cannot share a cluster with this"
+                + " release. Stop all nodes that run a preview, and start them with this release on the same data";
+        if (packet.kind() != Kind.REFUSED) {
+            refuse(from, packet, new Admission.Refusal(Admission.Reason.NONE, text, Optional.empty()));
+        }
+        if (packet.sender().peer().member().server()
+                && context.table().countOthers() == 0
+                && context.now() - started < JOINING_NANOS) {
+            context.participation().fatal(text);
+        }
     }
 
     private void refuse(IpAddress from, Packet packet, Admission.Refusal refusal) {

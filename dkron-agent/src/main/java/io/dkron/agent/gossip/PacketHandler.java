@@ -37,6 +37,10 @@ final class PacketHandler {
         if (context.participation().ended()) {
             return;
         }
+        if (packet.sender().peer().isPreview()) {
+            requests.refusePreview(from, packet);
+            return;
+        }
         if (ClusterMatch.isSuperseded(table.self().peer(), packet.sender().peer())) {
             context.participation().superseded(packet.sender().peer());
         }

@@ -2,7 +2,7 @@ package io.dkron.agent.gossip;
 
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
-import io.dkron.core.feature.FeatureSet;
+import io.dkron.core.cluster.StoreFormat;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -33,14 +33,12 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
     public static final String HTTP_ADDRESS = "http-address";
     /** Attribute: names of the executors that the node has, joined by commas. */
     public static final String EXECUTORS = "executors";
-    /** Attribute of a server: its features as {@link FeatureSet#text}. Older versions lack it. */
+    /** Attribute of a server: see {@link StoreFormat#ANNOUNCEMENT}. */
     public static final String FEATURES = "features";
-    /** Attribute of a server with the setting of this name. */
-    public static final String HOLD_FEATURES = "hold-features";
 
-    /** Attribute of a server: the bytes that it has for jobs. Older versions lack it. */
-    public static final String JOBS_HEAP = "jobs-heap";
-    /** Attribute of a node that runs tasks. Not a tag, since users can give an older node any tag. */
+    /** Attribute of a server: the bytes that it has for jobs. */
+public static final String JOBS_HEAP = "jobs-heap";
+    /** Attribute of every node. A leader of 1.0.0 gives tasks only to nodes that have it. */
     public static final String TASKS = "tasks";
 
     /** Attribute of a node whose RPC port speaks TLS; older versions lack it, and also nodes without key or certificate. */
@@ -75,9 +73,14 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
         return Optional.ofNullable(attributes.get(name));
     }
 
-    /** The features that a server announces. */
-    public FeatureSet features() {
-        return attribute(FEATURES).map(FeatureSet::parse).orElse(FeatureSet.NONE);
+    /** The format version that a server announces. */
+    public int format() {
+        return StoreFormat.parse(attribute(FEATURES).orElse("")).version();
+    }
+
+    /** Whether it runs one of the releases before 1.0.0, which all have the same version. */
+    public boolean isPreview() {
+        return "1.0.0-SNAPSHOT".equals(member.tags().get("dkron_version"));
     }
 
     /** Whether the node is still a member, though it may be away: it did not leave for good. */
@@ -96,7 +99,7 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
      */
     public Member outlook() {
         Member known =
-                listed().withExecutors(executors()).withJobsHeap(jobsHeap()).withTasks(attributes.containsKey(TASKS));
+                listed().withExecutors(executors()).withJobsHeap(jobsHeap());
         if (attributes.containsKey(UNHEARD)) {
             return known.in(MemberStatus.NONE);
         }

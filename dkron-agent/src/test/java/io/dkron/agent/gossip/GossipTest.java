@@ -222,6 +222,24 @@ class GossipTest {
     }
 
     @Test
+    void P26aPreviewStaysOutsideAndEndsOnlyANodeThatHasMetNobody() {
+        Gossip a = nodes.node("a").server().start();
+        nodes.node("b").join(a).start();
+        soon().untilAsserted(() -> assertThat(a.all()).hasSize(2));
+        Gossip alone = nodes.node("alone").server().start();
+
+        nodes.node("old").server().preview().join(a, alone).start();
+
+        soon().untilAsserted(() -> assertThat(nodes.fatal)
+                .singleElement()
+                .asString()
+                .startsWith("alone/")
+                .contains("the node old runs a preview", "Stop all nodes"));
+        assertThat(a.all()).hasSize(2);
+        assertThat(alone.all()).hasSize(1);
+    }
+
+    @Test
     void P23aNodeWithAnEmptyDiskTakesTheNameOfItsDeadPredecessor() {
         Gossip a = nodes.node("a").start();
         Gossip b = nodes.node("b").join(a).start();

@@ -53,6 +53,11 @@ final class Nodes implements AutoCloseable {
             return this;
         }
 
+        Plan preview() {
+            tags.put("dkron_version", "1.0.0-SNAPSHOT");
+            return this;
+        }
+
         Plan starts(long number) {
             starts = number;
             return this;

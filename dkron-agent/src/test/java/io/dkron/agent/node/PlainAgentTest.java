@@ -170,8 +170,7 @@ class PlainAgentTest {
     void itAnnouncesThatItRunsTasks() {
         Peer peer = server.named("a1").orElseThrow();
 
-        assertThat(peer.outlook().runsTasks()).isTrue();
-        assertThat(peer.with(Map.of()).outlook().runsTasks()).isFalse();
+        assertThat(peer.attribute(Peer.TASKS)).isPresent();
     }
 
     @Test

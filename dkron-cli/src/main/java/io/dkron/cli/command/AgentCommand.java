@@ -2,6 +2,7 @@ package io.dkron.cli.command;
 
 import io.dkron.cli.launch.NodeLauncher;
 import io.dkron.core.config.ListText;
+import io.dkron.core.config.RemovedSettings;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.SettingSource;
 import io.dkron.core.config.SettingType;
@@ -95,6 +96,10 @@ public final class AgentCommand implements Callable<Integer> {
             return "unexpected argument \"" + argument + "\"";
         }
         String flag = argument.replaceFirst("=.*", "");
+        Optional<String> removed = RemovedSettings.advice(flag.replaceFirst("^-+", ""));
+        if (removed.isPresent()) {
+            return flag + " " + removed.get();
+        }
         List<String> known = Arrays.stream(Setting.values())
                 .filter(Setting::isFlag)
                 .map(Setting::flag)

@@ -1,13 +1,10 @@
 package io.dkron.core.access;
 
-import io.dkron.core.feature.Feature;
 import java.time.Instant;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Somebody who has access.
@@ -107,20 +104,6 @@ public record Account(
     /** Name and kind, by which accounts are told apart. */
     public Owner id() {
         return new Owner(kind, name);
-    }
-
-    /** The features that it uses. A session uses none: a login must work during an upgrade. */
-    public Set<Feature> features() {
-        Set<Feature> used = EnumSet.noneOf(Feature.class);
-        for (Grant grant : kind == Kind.SESSION ? List.<Grant>of() : grants) {
-            if (!grant.nodes().isNone()) {
-                used.add(Feature.NODE_LIMITS);
-            }
-            if (grant.role() == Role.WORK) {
-                used.add(Feature.WORKERS);
-            }
-        }
-        return used;
     }
 
     @Override

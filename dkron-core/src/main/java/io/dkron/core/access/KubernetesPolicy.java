@@ -20,7 +20,7 @@ public record KubernetesPolicy(List<Rule> namespaces, List<Rule> templates) {
     public static final String NAMESPACES_TAG = "dkron_kubernetes_namespaces";
     public static final String TEMPLATES_TAG = "dkron_kubernetes_templates";
 
-    /** Among the variables of an order whose leader applies this policy. An older leader ignores it. */
+    /** An agent of 1.0.0 runs an order only if this is among its variables. */
     public static final String CHECKED = "DKRON_KUBERNETES_CHECKED";
 
     /** @param scope as in a {@link Grant}; empty for all jobs */

@@ -29,7 +29,7 @@ public record Origin(String caller, String login, String address, String client)
         client = line(client);
     }
 
-    /** A request of which only the caller is known, as an older server forwards it. */
+    /** A request of which only the caller is known. */
     public static Origin of(Caller caller) {
         return new Origin(caller.name(), "", "", "");
     }

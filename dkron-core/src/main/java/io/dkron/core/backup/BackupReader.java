@@ -2,7 +2,7 @@ package io.dkron.core.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dkron.core.feature.FeatureSet;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.store.Keys;
@@ -114,7 +114,7 @@ public final class BackupReader {
                     text(header, "version"),
                     text(header, "cluster"),
                     Instant.parse(text(fields, "taken")),
-                    FeatureSet.parse(text(fields, "features")),
+                    StoreFormat.parse(text(fields, "features")),
                     sha256);
         } catch (DateTimeException e) {
             throw damaged("taken is not a time");

@@ -54,7 +54,7 @@ public final class BackupWriter implements AutoCloseable {
         line(json -> json.text("taken", now.toString())
                 .number("term", commit.term())
                 .number("commit", commit.sequence())
-                .text("features", commit.features().text()));
+                .text("features", commit.format().text()));
         String sha256 = HexFormat.of().formatHex(digest.digest());
         line(json -> json.text("sha256", sha256));
         out.finish();

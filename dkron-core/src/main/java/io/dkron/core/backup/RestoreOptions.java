@@ -2,9 +2,6 @@ package io.dkron.core.backup;
 
 import io.dkron.core.access.Origin;
 import io.dkron.core.access.VerifiedAccess;
-import io.dkron.core.feature.Feature;
-import io.dkron.core.feature.FeatureSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -34,10 +31,5 @@ public record RestoreOptions(
     public RestoreOptions(
             boolean replace, boolean ignoreMissingKeys, boolean dryRun, boolean suspended, Origin origin) {
         this(replace, ignoreMissingKeys, dryRun, suspended, origin, Optional.empty());
-    }
-
-    /** Those that the restore uses beyond the features of the backup. */
-    public FeatureSet features() {
-        return suspended ? FeatureSet.of(List.of(Feature.SUSPENSIONS, Feature.SUSPENDED_RESTORE)) : FeatureSet.NONE;
     }
 }

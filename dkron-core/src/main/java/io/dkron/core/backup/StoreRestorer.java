@@ -11,13 +11,13 @@ import io.dkron.core.history.ChangeRecords;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.store.Batch;
-import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.CopyMarker;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.Keys;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.upkeep.BatchPacker;
+import io.dkron.core.upkeep.FencedWriter;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -57,8 +57,6 @@ public final class StoreRestorer {
     private final BackupScope scope;
     private final Keys keys;
     private final byte[] marker;
-    private LeaderRecord fence;
-    private long fenceVersion;
 
     public StoreRestorer(Store store, RestorePlan plan, RestoreOptions options, InstantSource clock) {
         this.store = store;
@@ -117,22 +115,24 @@ public final class StoreRestorer {
      */
     public void run(Claim claim, Supplier<String> nonces) {
         AccountMerger.Merge accounts;
+        FencedWriter writer;
         try {
-            prepareFence(claim, nonces);
+            writer = writer(claim, nonces);
             check(); // the fence was read first, so the first commit fails if anything has changed since
             accounts = plan.accounts().merge(store);
         } catch (StoreException e) {
             throw new BackupException(Reason.UNAVAILABLE, "the store cannot be read: " + e.getMessage(), e);
         }
         try {
-            commit(new Batch().put(keys.copying(), marker), fence);
-            BatchPacker packer =
-                    new BatchPacker(store.limits(), (batch, size) -> commitNext(batch.put(keys.copying(), marker)));
+            writer.commit(new Batch().put(keys.copying(), marker), writer.record());
+            BatchPacker packer = new BatchPacker(
+                    store.limits(),
+                    (batch, size) -> writer.commitNext(batch.put(keys.copying(), marker), clock.instant()));
             deleteOldData(packer);
             plan.forEachRecord(accounts.gone(), packer::put);
             accounts.records().forEach(packer::put);
             packer.flush();
-            finish();
+            finish(writer);
         } catch (StoreException | IOException e) {
             throw new BackupException(
                     Reason.INTERRUPTED,
@@ -142,7 +142,7 @@ public final class StoreRestorer {
         }
     }
 
-    private void prepareFence(Claim claim, Supplier<String> nonces) {
+    private FencedWriter writer(Claim claim, Supplier<String> nonces) {
         Optional<Entry> found = store.get(keys.leader());
         Optional<LeaderRecord> stored = found.map(entry -> LeaderRecords.JSON.read(entry.value()));
         stored.flatMap(LeaderRecord::needsUpgrade).ifPresent(why -> {
@@ -151,9 +151,9 @@ public final class StoreRestorer {
         if (!claim.follows().test(stored)) {
             throw new BackupException(Reason.NO_LEADER, "another server took the leadership");
         }
-        fenceVersion = found.map(Entry::version).orElse(Batch.ABSENT);
-        fence = TakeoverAttempt.succeeding(stored, claim.accept(), nonces, clock.instant())
-                .using(plan.info().features().plus(options.features()));
+        LeaderRecord first = TakeoverAttempt.succeeding(stored, claim.accept(), nonces, clock.instant())
+                .with(plan.info().format().takenOver()); // the next takeover migrates an older backup
+        return new FencedWriter(store, keys, first, found.map(Entry::version).orElse(Batch.ABSENT));
     }
 
     private void deleteOldData(BatchPacker packer) {
@@ -174,7 +174,7 @@ public final class StoreRestorer {
                 || (kind == StoredKinds.HISTORY && !options.replace());
     }
 
-    private void finish() {
+    private void finish(FencedWriter writer) {
         Instant now = clock.instant();
         Batch last = new Batch()
                 .delete(keys.copying())
@@ -195,27 +195,12 @@ public final class StoreRestorer {
                     Change.CREATED,
                     all.summary());
         }
-        commit(last, fence.next(now));
+        writer.commitNext(last, now);
     }
 
     private void audit(Batch batch, Instant now, Change.Subject what, String action, String detail) {
         long id = ChronoUnit.MICROS.between(Instant.EPOCH, now);
         Change change = new Change(id, now, options.origin(), what, action, detail, 0, Optional.empty());
         batch.put(ChangeRecords.key(keys, what, id), StoredKinds.HISTORY.write(change));
-    }
-
-    private void commitNext(Batch batch) {
-        commit(batch, fence.next(clock.instant()));
-    }
-
-    private void commit(Batch batch, LeaderRecord next) {
-        batch.expect(keys.leader(), fenceVersion).put(keys.leader(), LeaderRecords.JSON.write(next));
-        fenceVersion = switch (store.commit(batch)) {
-            case CommitResult.Committed(long version) -> version;
-            case CommitResult.Refused _ -> throw new StoreException("another server took the leadership");
-            case CommitResult.Failed(String reason) -> throw new StoreException(reason);
-            case CommitResult.Unknown(String reason) -> throw new StoreException(reason);
-        };
-        fence = next;
     }
 }

@@ -40,14 +40,6 @@ public record ChainRunRecords(
         return steps.stream().filter(step -> step.job().equals(job)).findFirst();
     }
 
-    /** Whether the state of a step differs from the stored one. A leader that does not store that would misjudge the rest. */
-    public boolean reflectsLaterRuns() {
-        return steps.stream()
-                .filter(step -> updated.contains(step.job()))
-                .map(step -> step.reason().code())
-                .anyMatch(Set.of(StepReason.RAN_ELSEWHERE, StepReason.OUTDATED)::contains);
-    }
-
     /** The form between servers. */
     public Map<String, Object> fields() {
         return Map.of(

@@ -1,6 +1,5 @@
 package io.dkron.core.cluster;
 
-import io.dkron.core.feature.FeatureSet;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,10 +14,10 @@ import java.util.Optional;
  * @param nonce random text of this leadership; {@link #NOBODY} if there is no leader
  * @param sequence number of the last commit in this term, from 0
  * @param beat engine time of the last commit
- * @param features the features in use; only a server that has them all may lead (protocol P26)
+ * @param format of the store
  */
 public record LeaderRecord(
-        String clusterId, long term, String node, String nonce, long sequence, Instant beat, FeatureSet features) {
+        String clusterId, long term, String node, String nonce, long sequence, Instant beat, StoreFormat format) {
     /** The nonce if there is no leader, and any server may take the lead. */
     public static final String NOBODY = "";
 
@@ -29,30 +28,29 @@ public record LeaderRecord(
         Objects.requireNonNull(node, "node");
         Objects.requireNonNull(nonce, "nonce");
         Objects.requireNonNull(beat, "beat");
-        Objects.requireNonNull(features, "features");
+        Objects.requireNonNull(format, "format");
     }
 
-    /** The record of a cluster that uses no feature. */
+    /** The record of a store in the format of this release. */
     public LeaderRecord(String clusterId, long term, String node, String nonce, long sequence, Instant beat) {
-        this(clusterId, term, node, nonce, sequence, beat, FeatureSet.NONE);
+        this(clusterId, term, node, nonce, sequence, beat, StoreFormat.CURRENT);
     }
 
-    /** This record with further features in use. */
-    public LeaderRecord using(FeatureSet more) {
-        return new LeaderRecord(clusterId, term, node, nonce, sequence, beat, features.plus(more));
+    public LeaderRecord with(StoreFormat next) {
+        return new LeaderRecord(clusterId, term, node, nonce, sequence, beat, next);
     }
 
     /** Why a server of this version must not lead this cluster, for the operator; empty if it may. */
     public Optional<String> needsUpgrade() {
-        return FeatureSet.SUPPORTED.containsAll(features)
+        return format.version() <= StoreFormat.VERSION
                 ? Optional.empty()
-                : Optional.of("the cluster uses features that this server lacks: "
-                        + features.minus(FeatureSet.SUPPORTED).text() + "; it cannot lead until it is upgraded");
+                : Optional.of("the store has format " + format.version() + ", and this server has format "
+                        + StoreFormat.VERSION + "; it cannot lead until it is upgraded");
     }
 
     /** This record with the id of a recovered cluster. */
     public LeaderRecord in(String cluster) {
-        return new LeaderRecord(cluster, term, node, nonce, sequence, beat, features);
+        return new LeaderRecord(cluster, term, node, nonce, sequence, beat, format);
     }
 
     /**
@@ -74,7 +72,7 @@ public record LeaderRecord(
 
     /** The record that the next commit of this leader writes. */
     public LeaderRecord next(Instant now) {
-        return new LeaderRecord(clusterId, term, node, nonce, sequence + 1, now, features);
+        return new LeaderRecord(clusterId, term, node, nonce, sequence + 1, now, format);
     }
 
     /**
@@ -82,6 +80,6 @@ public record LeaderRecord(
      * visible until the engine has reacted to it (protocol P17).
      */
     public LeaderRecord succeeded(String by, String newNonce, Instant now) {
-        return new LeaderRecord(clusterId, term + 1, by, newNonce, 0, beat.isAfter(now) ? beat : now, features);
+        return new LeaderRecord(clusterId, term + 1, by, newNonce, 0, beat.isAfter(now) ? beat : now, format);
     }
 }

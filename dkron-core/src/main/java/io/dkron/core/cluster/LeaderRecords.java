@@ -1,7 +1,5 @@
 package io.dkron.core.cluster;
 
-import io.dkron.core.feature.Feature;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.store.Codec;
@@ -12,18 +10,8 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The stored form of the leader record.
- *
- * <p>Early versions ignore the field {@code features}, but take over no record that they cannot read. So once the
- * cluster uses a feature that they lack, the number of the commit moves to {@code sequence}, and {@code seq} holds a
- * text, which these versions quote in their error (protocol P26).
- */
+/** The stored form of the leader record. Releases before 1.0.0 that ignore the format cannot read it, since it has no {@code seq}. */
 public final class LeaderRecords {
-    private static final String UPGRADE_NOTICE = "this server is too old for the features in use; upgrade it";
-    private static final FeatureSet EARLY_FEATURES = FeatureSet.of(
-            Arrays.stream(Feature.values()).filter(Feature::predatesRecord).toList());
-
     /** Several listeners read the record of each commit, so the last one is kept. */
     private record Decoded(byte[] bytes, LeaderRecord record) {}
 
@@ -44,23 +32,15 @@ public final class LeaderRecords {
 
         @Override
         public byte[] write(LeaderRecord record) {
-            return Json.render(json -> {
-                json.startObject()
-                        .text("cluster", record.clusterId())
-                        .number("term", record.term())
-                        .text("node", record.node())
-                        .text("nonce", record.nonce());
-                if (EARLY_FEATURES.containsAll(record.features())) {
-                    json.number("seq", record.sequence());
-                } else {
-                    json.text("seq", UPGRADE_NOTICE).number("sequence", record.sequence());
-                }
-                json.text("beat", record.beat().toString());
-                if (!record.features().isEmpty()) {
-                    json.text("features", record.features().text());
-                }
-                json.endObject();
-            });
+            return Json.render(json -> json.startObject()
+                    .text("cluster", record.clusterId())
+                    .number("term", record.term())
+                    .text("node", record.node())
+                    .text("nonce", record.nonce())
+                    .number("sequence", record.sequence())
+                    .text("beat", record.beat().toString())
+                    .text("features", record.format().text())
+                    .endObject());
         }
 
         private LeaderRecord decode(byte[] bytes) {
@@ -73,7 +53,7 @@ public final class LeaderRecords {
                         text(fields, "nonce"),
                         Long.parseLong(text(fields, fields.containsKey("sequence") ? "sequence" : "seq")),
                         Instant.parse(text(fields, "beat")),
-                        fields.containsKey("features") ? FeatureSet.parse(text(fields, "features")) : FeatureSet.NONE);
+                        StoreFormat.parse(fields.containsKey("features") ? text(fields, "features") : ""));
             } catch (InvalidInputException | IllegalArgumentException | DateTimeException e) {
                 throw new StoreException("not a leader record: " + e.getMessage(), e);
             }

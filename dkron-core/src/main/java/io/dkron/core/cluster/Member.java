@@ -23,7 +23,6 @@ import java.util.regex.Pattern;
  * @param journalId id of the agent's journal, new after each start (protocol P11)
  * @param executors names of those that it announces; empty if they are not known
  * @param jobsHeap bytes that a server has for jobs; 0 if that is not known
- * @param runsTasks whether it announces that it hands payloads to runs, which older versions cannot
  */
 public record Member(
         String id,
@@ -36,8 +35,7 @@ public record Member(
         MemberStatus status,
         String journalId,
         Set<String> executors,
-        long jobsHeap,
-        boolean runsTasks) {
+        long jobsHeap) {
     /** Has the value {@code false} on a node with {@code run-jobs: false}; other nodes lack it. */
     public static final String RUN_JOBS_TAG = "dkron_run_jobs";
 
@@ -75,7 +73,7 @@ public record Member(
 
     public static final Duration DEFAULT_KILL_GRACE = Duration.ofSeconds(5);
 
-    /** A member whose executors and heap are not known, and that runs no tasks. */
+    /** A member whose executors and heap are not known. */
     public Member(
             String id,
             String name,
@@ -86,7 +84,7 @@ public record Member(
             SortedMap<String, String> tags,
             MemberStatus status,
             String journalId) {
-        this(id, name, address, port, rpcPort, server, tags, status, journalId, Set.of(), 0, false);
+        this(id, name, address, port, rpcPort, server, tags, status, journalId, Set.of(), 0);
     }
 
     public Member {
@@ -170,29 +168,25 @@ public record Member(
     /** This member with another status. */
     public Member in(MemberStatus other) {
         return new Member(
-                id, name, address, port, rpcPort, server, tags, other, journalId, executors, jobsHeap, runsTasks);
+                id, name, address, port, rpcPort, server, tags, other, journalId, executors, jobsHeap);
     }
 
     /** This member with other tags. */
     public Member withTags(SortedMap<String, String> other) {
         return new Member(
-                id, name, address, port, rpcPort, server, other, status, journalId, executors, jobsHeap, runsTasks);
+                id, name, address, port, rpcPort, server, other, status, journalId, executors, jobsHeap);
     }
 
     /** This member with the executors that it announces. */
     public Member withExecutors(Set<String> names) {
         return new Member(
-                id, name, address, port, rpcPort, server, tags, status, journalId, names, jobsHeap, runsTasks);
+                id, name, address, port, rpcPort, server, tags, status, journalId, names, jobsHeap);
     }
 
     /** This member with the bytes for jobs that it announces. */
     public Member withJobsHeap(long bytes) {
         return new Member(
-                id, name, address, port, rpcPort, server, tags, status, journalId, executors, bytes, runsTasks);
+                id, name, address, port, rpcPort, server, tags, status, journalId, executors, bytes);
     }
 
-    /** This member with what it announces about tasks. */
-    public Member withTasks(boolean runs) {
-        return new Member(id, name, address, port, rpcPort, server, tags, status, journalId, executors, jobsHeap, runs);
-    }
 }

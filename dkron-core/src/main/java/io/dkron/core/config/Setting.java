@@ -351,11 +351,6 @@ public enum Setting {
             "number of new servers that wait for each other and then create the cluster; 0 = off",
             0,
             1000),
-    HOLD_FEATURES(
-            "hold-features",
-            SettingType.BOOL,
-            "false",
-            "keep features that are not in use yet from coming into use, so that a downgrade stays possible; for servers"),
     RAFT_PORT("raft-port", SettingType.INT, "8947", "Raft port", 0, 65535),
     RAFT_MULTIPLIER(
             "raft-multiplier", SettingType.INT, "1", "multiplies how long a silent node counts as alive", 1, 10),

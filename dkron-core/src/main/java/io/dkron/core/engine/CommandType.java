@@ -48,8 +48,7 @@ public final class CommandType<C extends Event.Command> {
 
     /**
      * A command that is carried out once for each request id; a repetition is answered from its record (protocol P16).
-     * Its handler must call {@code Replies.done}. Older servers cannot read a record of a new {@link RequestRecord.Kind},
-     * so a command with a new one needs a {@link Event.Command#features feature}.
+     * Its handler must call {@code Replies.done}.
      */
     static <C extends Event.Command> Builder<C> once(Class<C> type, RequestRecord.Kind recordKind) {
         return new Builder<>(type, Optional.of(recordKind));

@@ -13,16 +13,12 @@ import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunReport;
-import io.dkron.core.feature.Feature;
-import io.dkron.core.feature.FeatureHold;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.hook.HookDelivery;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.JobFeatures;
 import io.dkron.core.job.JobName;
 import io.dkron.core.kind.RecordChange;
 import io.dkron.core.maintenance.Suspension;
@@ -33,18 +29,14 @@ import io.dkron.core.store.Entry;
 import io.dkron.core.store.Page;
 import io.dkron.core.task.ShownFailures;
 import io.dkron.core.task.TaskRequest;
-import io.dkron.core.worker.WorkerCall;
 import io.dkron.core.worker.WorkerRequest;
 import java.time.Instant;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * An input of the engine. Each event contains the engine time ({@link TimeKeeper}) at which it is handled, which goes
@@ -96,14 +88,8 @@ public sealed interface Event {
      *
      * @param members {@code left} are only those that left for good; {@code none} are those that were members before
      *     this node started and were not heard of since
-     * @param supported the features that all servers have
      */
-    record Members(Instant now, List<Member> members, FeatureSet supported, FeatureHold hold) implements Event {
-        /** Of a cluster whose servers all have this version. */
-        public Members(Instant now, List<Member> members) {
-            this(now, members, FeatureSet.SUPPORTED, FeatureHold.NONE);
-        }
-
+    record Members(Instant now, List<Member> members) implements Event {
         public Members {
             members = List.copyOf(members);
         }
@@ -347,16 +333,6 @@ public sealed interface Event {
     /** An event that is answered by exactly one {@link Effect.Answer}. Each is declared in {@link CommandTypes}. */
     sealed interface Command extends Event {
         Request request();
-
-        /** The features that it uses. It is refused while a server lacks one of them (protocol P26). */
-        default Set<Feature> features() {
-            return Set.of();
-        }
-
-        /** Further features that all servers must have. They prevent no downgrade, so {@code hold-features} does not apply. */
-        default Set<Feature> unrecordedFeatures() {
-            return Set.of();
-        }
     }
 
     /**
@@ -382,11 +358,6 @@ public sealed interface Event {
         }
 
         @Override
-        public Set<Feature> features() {
-            return JobFeatures.of(definition);
-        }
-
-        @Override
         public String toString() {
             return "Save[" + definition.name() + ", request " + request.id() + "]";
         }
@@ -401,8 +372,7 @@ public sealed interface Event {
     record Delete(Instant now, Request request, JobName job, Condition condition, boolean cascade) implements Command {}
 
     /**
-     * The dry run of a {@link Delete} without cascade. Answered by its refusal, or by {@link Outcome.Done}. It is not a flag of
-     * that command, because an older leader would ignore the flag.
+     * The dry run of a {@link Delete} without cascade. Answered by its refusal, or by {@link Outcome.Done}.
      */
     record CheckDeletion(Instant now, Request request, JobName job) implements Command {}
 
@@ -423,7 +393,7 @@ public sealed interface Event {
      * @param evenDisabled dialect v1 runs a disabled job
      * @param input as the caller gave it; {@link Outcome.Invalid} if its values do not fit the job's parameters
      * @param inTurn it waits for the job's other runs even if {@code overlap} would refuse it, or the job has only {@code forbid}
-     * @param force it ignores the job's other runs. A leader of 1.0.0 does that anyway, so this needs no feature
+     * @param force it ignores the job's other runs. A leader of 1.0.0 does that anyway
      */
     record Run(
             Instant now,
@@ -446,41 +416,16 @@ public sealed interface Event {
         public Run(Instant now, Request request, JobName job, boolean evenDisabled) {
             this(now, request, job, evenDisabled, RunInput.NONE);
         }
-
-        @Override
-        public Set<Feature> features() {
-            Set<Feature> used = EnumSet.noneOf(Feature.class);
-            if (input.at().isPresent() || !input.params().isEmpty()) {
-                used.add(Feature.PARAMETERS);
-            }
-            if (input.alone()) {
-                used.add(Feature.PIPELINES);
-            }
-            if (inTurn) {
-                used.add(Feature.QUEUES);
-            }
-            return used;
-        }
     }
 
     /** Drop a queued run of this job. Answered by {@link Outcome.Done} or {@link Outcome.NotQueued}. */
-    record CancelQueued(Instant now, Request request, JobName job, String id) implements Command {
-        @Override
-        public Set<Feature> features() {
-            return Set.of(Feature.QUEUES);
-        }
-    }
+    record CancelQueued(Instant now, Request request, JobName job, String id) implements Command {}
 
     /**
      * Start a queued run of this job, whatever it waits for. Answered by {@link Outcome.RunStarted}, {@link
      * Outcome.NotQueued} or {@link Outcome.NoTarget}.
      */
-    record StartQueued(Instant now, Request request, JobName job, String id) implements Command {
-        @Override
-        public Set<Feature> features() {
-            return Set.of(Feature.QUEUES);
-        }
-    }
+    record StartQueued(Instant now, Request request, JobName job, String id) implements Command {}
 
     /**
      * Delete the ended executions of a job and reset its counters. Answered by {@link Outcome.ExecutionsDeleted},
@@ -498,13 +443,6 @@ public sealed interface Event {
         public Restore {
             jobs = List.copyOf(jobs);
         }
-
-        @Override
-        public Set<Feature> features() {
-            return jobs.stream()
-                    .flatMap(job -> JobFeatures.of(job.definition()).stream())
-                    .collect(Collectors.toSet());
-        }
     }
 
     /**
@@ -515,15 +453,6 @@ public sealed interface Event {
     record ChangeAccess(Instant now, Request request, List<AccountChange> changes) implements Command {
         public ChangeAccess {
             changes = List.copyOf(changes);
-        }
-
-        @Override
-        public Set<Feature> features() {
-            return changes.stream()
-                    .flatMap(change -> change instanceof AccountChange.Put put
-                            ? put.account().features().stream()
-                            : Stream.empty())
-                    .collect(Collectors.toSet());
         }
     }
 
@@ -544,32 +473,17 @@ public sealed interface Event {
      * Outcome.RecordChanged}, {@link Outcome.RecordInUse} or {@link Outcome.CapacityExceeded}; for a secret by {@link
      * Outcome.AccessChanged} or {@link Outcome.AccessRefused}.
      */
-    record ChangeRecord(Instant now, Request request, RecordChange<?> change) implements Command {
-        @Override
-        public Set<Feature> features() {
-            return change.features();
-        }
-    }
+    record ChangeRecord(Instant now, Request request, RecordChange<?> change) implements Command {}
 
     /** The dry run of a {@link ChangeRecord}, with the same outcomes. */
-    record CheckRecord(Instant now, Request request, RecordChange<?> change) implements Command {
-        @Override
-        public Set<Feature> features() {
-            return change.features();
-        }
-    }
+    record CheckRecord(Instant now, Request request, RecordChange<?> change) implements Command {}
 
     /** Acknowledge an open alert. Answered by {@link Outcome.Done} or {@link Outcome.AlertNotFound}. */
     record AcknowledgeAlert(Instant now, Request request, JobName job, Alert.Kind kind, Alert.Acknowledgement seen)
             implements Command {}
 
     /** Suspend jobs. Answered by {@link Outcome.Done} or {@link Outcome.CapacityExceeded}. */
-    record Suspend(Instant now, Request request, Suspension suspension) implements Command {
-        @Override
-        public Set<Feature> features() {
-            return Set.of(Feature.SUSPENSIONS);
-        }
-    }
+    record Suspend(Instant now, Request request, Suspension suspension) implements Command {}
 
     /** End a suspension, if there is one with this id. Answered by {@link Outcome.Done}. */
     record Resume(Instant now, Request request, String id) implements Command {}
@@ -584,18 +498,6 @@ public sealed interface Event {
         public ResumeChainRun(Instant now, Request request, ChainRunRecords records) {
             this(now, request, records, Optional.empty());
         }
-
-        @Override
-        public Set<Feature> features() {
-            return from.isPresent()
-                    ? Set.of(Feature.PIPELINES, Feature.PIPELINE_PERIODS, Feature.RUN_LIFECYCLE)
-                    : Set.of(Feature.PIPELINES);
-        }
-
-        @Override
-        public Set<Feature> unrecordedFeatures() {
-            return records.reflectsLaterRuns() ? Set.of(Feature.REPAIRS) : Set.of();
-        }
     }
 
     /**
@@ -608,16 +510,6 @@ public sealed interface Event {
         public HoldJoins {
             jobs = List.copyOf(jobs);
         }
-
-        @Override
-        public Set<Feature> features() {
-            return Set.of(Feature.PIPELINES);
-        }
-
-        @Override
-        public Set<Feature> unrecordedFeatures() {
-            return Set.of(Feature.REPAIRS);
-        }
     }
 
     /**
@@ -626,12 +518,7 @@ public sealed interface Event {
      * @param records as the server that received the request has read them
      */
     record MarkChainStep(Instant now, Request request, ChainRunRecords records, JobName job, String reason)
-            implements Command {
-        @Override
-        public Set<Feature> features() {
-            return Set.of(Feature.PIPELINES);
-        }
-    }
+            implements Command {}
 
     /** Cancel what runs or waits in a chain run, if anything does. Answered by {@link Outcome.Done}. */
     record CancelChainRun(Instant now, Request request, String id) implements Command {}
@@ -660,11 +547,6 @@ public sealed interface Event {
         public CancelExecutions(Instant now, Request request, JobName job, Optional<ExecutionId> id) {
             this(now, request, job, id, false, false);
         }
-
-        @Override
-        public Set<Feature> features() {
-            return settle || queued ? Set.of(Feature.RUN_LIFECYCLE) : Set.of();
-        }
     }
 
     /**
@@ -675,28 +557,13 @@ public sealed interface Event {
      * @param retry each runs again, or none is settled
      */
     record SettleRuns(Instant now, Request request, JobName job, Optional<ExecutionId> id, boolean retry)
-            implements Command {
-        @Override
-        public Set<Feature> features() {
-            return retry ? Set.of(Feature.LOST_RUNS) : Set.of();
-        }
-    }
+            implements Command {}
 
     /**
      * A request of a worker, or a question about workers. Answered by {@link Outcome.Reply}, a poll up to 20 s later; or by
      * {@link Outcome.NotRegistered}, {@link Outcome.Invalid}, {@link Outcome.CapacityExceeded}.
      */
-    record Work(Instant now, Request request, WorkerRequest work) implements Command {
-        @Override
-        public Set<Feature> features() {
-            if (!(work.call() instanceof WorkerCall.Register register)) {
-                return Set.of(); // all else concerns what a registration has created
-            }
-            Set<Feature> used = EnumSet.of(Feature.WORKERS);
-            register.deployment().jobs().forEach(job -> used.addAll(JobFeatures.of(job)));
-            return used;
-        }
-    }
+    record Work(Instant now, Request request, WorkerRequest work) implements Command {}
 
     /**
      * A verified delivery to a job's webhook. Answered by {@link Outcome.Delivered}, or by {@link Outcome.JobNotFound} if
@@ -715,11 +582,6 @@ public sealed interface Event {
             HookDelivery delivery,
             Map<String, Object> params)
             implements Command {
-        @Override
-        public Set<Feature> features() {
-            return Set.of(Feature.WEBHOOKS);
-        }
-
         @Override
         public String toString() {
             return "DeliverHook[" + job + ", request " + request.id() + "]";
@@ -759,19 +621,6 @@ public sealed interface Event {
             }
             return continues.isEmpty() ? Backfill.Origin.REQUEST : Backfill.Origin.CONTINUATION;
         }
-
-        @Override
-        public Set<Feature> unrecordedFeatures() {
-            return origin() == Backfill.Origin.REQUEST ? Set.of() : Set.of(Feature.REPAIRS);
-        }
-
-        @Override
-        public Set<Feature> features() {
-            if (wanted.only() == BackfillRequest.Only.FAILED) {
-                return Set.of(Feature.BACKFILLS, Feature.PIPELINE_PERIODS);
-            }
-            return Set.of(Feature.BACKFILLS);
-        }
     }
 
     /** Stop a backfill. Answered by {@link Outcome.BackfillStored}, or by {@link Outcome.ExecutionNotFound} if there is none. */
@@ -783,27 +632,17 @@ public sealed interface Event {
      */
     record ChangeTasks(Instant now, Request request, JobName job, TaskRequest wanted) implements Command {
         @Override
-        public Set<Feature> features() {
-            return wanted.needsControls() ? Set.of(Feature.TASKS, Feature.TASK_CONTROLS) : Set.of(Feature.TASKS);
-        }
-
-        @Override
         public String toString() {
             return "ChangeTasks[" + job + ", request " + request.id() + "]";
         }
     }
 
     /**
-     * Retries or discards the failed tasks that the caller was shown, and no later ones. It is no {@link ChangeTasks}, so that an
-     * older leader refuses it instead of changing them all.
+     * Retries or discards the failed tasks that the caller was shown, and no later ones. It is no {@link ChangeTasks}, so that a
+     * leader of 1.0.0 refuses it instead of changing them all.
      */
     record ChangeFailedTasks(Instant now, Request request, JobName job, boolean retry, ShownFailures shown)
             implements Command {
-        @Override
-        public Set<Feature> features() {
-            return Set.of(Feature.TASKS);
-        }
-
         @Override
         public String toString() {
             return "ChangeFailedTasks[" + job + ", request " + request.id() + "]";

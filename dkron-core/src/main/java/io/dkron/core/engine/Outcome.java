@@ -93,17 +93,9 @@ public sealed interface Outcome {
 
     /** The run would have to wait, but the queue has no room for it; nothing was recorded. */
     record QueueFull(JobName job, String reason) implements Outcome, DescribedRefusal {
-        public QueueFull {
-            // An older leader gives no reason.
-            reason = reason.isEmpty() ? "The job has reached its queue_limit, or the whole queue is full." : reason;
-        }
-
         @Override
         public Description describe() {
-            return new Description(
-                    "queue-full",
-                    "The run would have to wait, but the queue has no room. " + reason,
-                    new CapacityExceeded("The queue is full."));
+            return new Description("queue-full", "The run would have to wait, but the queue has no room. " + reason);
         }
     }
 
@@ -150,8 +142,7 @@ public sealed interface Outcome {
             return new Description(
                     "quarantined",
                     "Job " + job
-                            + " is quarantined after an internal error; see the leader's log. Saving the job lifts that.",
-                    new AccessRefused("the job is quarantined"));
+                            + " is quarantined after an internal error; see the leader's log. Saving the job lifts that.");
         }
     }
 
@@ -159,8 +150,7 @@ public sealed interface Outcome {
     record NotQueued(String id) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
-            return new Description(
-                    "not-found", "No run " + id + " waits in the queue.", new AccessRefused("the run is not queued"));
+            return new Description("not-found", "No run " + id + " waits in the queue.");
         }
     }
 
@@ -198,8 +188,7 @@ public sealed interface Outcome {
             return new Description(
                     "forbidden",
                     "This would take job " + job + " out of the suspension of " + scope
-                            + ", which you may not end. Ask an operator to resume it, or to make this change.",
-                    new Forbidden(Role.RUN, Optional.empty()));
+                            + ", which you may not end. Ask an operator to resume it, or to make this change.");
         }
     }
 
@@ -261,8 +250,7 @@ public sealed interface Outcome {
             return new Description(
                     "run-lost",
                     "The run of job " + job + " is lost, and no worker can be told to stop it."
-                            + " If you know that its process has ended, use cancel?settle.",
-                    new NotRunning(job));
+                            + " If you know that its process has ended, use cancel?settle.");
         }
     }
 
@@ -353,9 +341,7 @@ public sealed interface Outcome {
         @Override
         public Description describe() {
             return new Description(
-                    "version-mismatch",
-                    "The " + kind + " " + name + " is not as you last saw it; read it again.",
-                    new RevisionMismatch(Optional.empty()));
+                    "version-mismatch", "The " + kind + " " + name + " is not as you last saw it; read it again.");
         }
     }
 
@@ -367,8 +353,7 @@ public sealed interface Outcome {
     record RecordInUse(String kind, String name, String jobs) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
-            return new Description(
-                    "in-use", "The " + kind + " " + name + " is used by " + jobs + ".", new AccessRefused(jobs));
+            return new Description("in-use", "The " + kind + " " + name + " is used by " + jobs + ".");
         }
     }
 
@@ -376,8 +361,7 @@ public sealed interface Outcome {
     record AlertNotFound(JobName job, String kind) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
-            return new Description(
-                    "not-found", "The job " + job + " has no open alert " + kind + ".", new NotRunning(job));
+            return new Description("not-found", "The job " + job + " has no open alert " + kind + ".");
         }
     }
 
@@ -402,8 +386,7 @@ public sealed interface Outcome {
     record NodesCordoned(JobName job) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
-            return new Description(
-                    "no-target", "All nodes that match job " + job + " are cordoned.", new NoTarget(job));
+            return new Description("no-target", "All nodes that match job " + job + " are cordoned.");
         }
     }
 

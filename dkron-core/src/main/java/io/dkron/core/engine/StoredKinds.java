@@ -24,7 +24,6 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.PendingRunJson;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.ChangeRecords;
 import io.dkron.core.hook.HookLog;
@@ -70,7 +69,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The registry of everything that servers keep in a store. To add a kind, declare it here with {@link #register} and
@@ -103,7 +101,6 @@ public final class StoredKinds {
                     .ifDamaged("no run gets this secret")
                     .managedBy(Role.ADMIN, Limit.NONE)
                     .versionedBy(Secret::sealed)
-                    .usingFeatures(Secret::features)
                     .referencedBy(SecretUse::names));
 
     public static final StoredKind<WorkCalendar> CALENDARS = register(StoredKind.of(
@@ -113,23 +110,20 @@ public final class StoredKinds {
             .managedBy(
                     Role.EDIT,
                     Limit.bytes(2 << 20, "All calendars together may take 2 MiB. Delete some, or their past days."))
-            .usingFeatures(WorkCalendar::features)
             .referencedBy(job -> job.days().calendars()));
 
     public static final StoredKind<Cordon> CORDONS =
             register(StoredKind.of("cordon", "_dkron/cordons/", USER_DATA, Codec.of(Cordon::write, Cordon::read))
                     .namedBy(Cordon::node)
                     .ifDamaged("keeps no run off its node")
-                    .managedBy(Role.ADMIN, new Limit(5_000, 4 << 20, "There can be 5,000 cordons. Lift some."))
-                    .usingFeatures(cordon -> Set.of(Feature.CORDONS)));
+                    .managedBy(Role.ADMIN, new Limit(5_000, 4 << 20, "There can be 5,000 cordons. Lift some.")));
 
     /** Users change these with {@link Event.Suspend} and {@link Event.Resume}, which have rules of their own. */
     public static final StoredKind<Suspension> SUSPENSIONS = register(
             StoredKind.of("suspension", "_dkron/suspensions/", USER_DATA, Codec.of(Suspension::write, Suspension::read))
                     .namedBy(Suspension::id)
                     .ifDamaged("suspends no job")
-                    .managedBy(Role.ADMIN, Limit.NONE)
-                    .usingFeatures(suspension -> Set.of(Feature.SUSPENSIONS)));
+                    .managedBy(Role.ADMIN, Limit.NONE));
 
     public static final StoredKind<Pool> POOLS = register(StoredKind.of(
                     "pool", "_dkron/pools/", USER_DATA, Codec.of(Pool::write, Pool::read))
@@ -137,7 +131,6 @@ public final class StoredKinds {
             .ifDamaged("has no slots")
             .managedBy(
                     Role.ADMIN, new Limit(1_000, 1 << 20, "There can be 1,000 pools, of 1 MiB together. Delete some."))
-            .usingFeatures(pool -> Set.of(Feature.QUEUES))
             .referencedBy(job -> job.get(JobFields.POOLS).keySet()));
 
     /** Restored with a backup, so that each of its runs still gets a verdict. */
@@ -241,7 +234,7 @@ public final class StoredKinds {
             LEADER_STATE,
             Codec.<ChainStep>of(ChainRunJson::write, ChainRunJson::readStep)));
 
-    /** By {@link OutcomeEntry#prefixOf} and the entry's key. An older leader ignores these, and the marker shows that it has led. */
+    /** By {@link OutcomeEntry#prefixOf} and the entry's key. */
     public static final StoredKind<OutcomeEntry> OUTCOMES = register(StoredKind.of(
                     "outcome",
                     "_dkron/outcomes/",
@@ -274,8 +267,6 @@ public final class StoredKinds {
             .namedBy(PeriodJoin::name)
             .ifDamaged("its job waits for all parents of that period again")
             .readAtTakeover());
-
-    /** An older leader ignores these, and the next newer one finds them. */
     public static final StoredKind<PendingResult> PENDING_RESULTS = register(StoredKind.of(
                     "pending-result",
                     "_dkron/pending-results/",
@@ -344,16 +335,12 @@ public final class StoredKinds {
                     USER_DATA,
                     Codec.of(turn -> TEXT.write(turn.text()), value -> PartitionTurn.parse(TEXT.read(value))))
             .ifDamaged("two tasks of its partition may run at once"));
-
-    /** An older leader ignores these, and meets the fault as it always did. So they need no feature. */
     public static final StoredKind<WorkFault> QUARANTINE = register(
             StoredKind.of("quarantine", "_dkron/quarantine/", LEADER_STATE, Codec.of(WorkFault::write, WorkFault::read))
                     .namedBy(fault -> fault.owner().key())
                     .ifDamaged("this quarantine is lifted")
                     .readAtTakeover()
                     .cached());
-
-    /** An older leader ignores these and frees their slots, as it always did. So they need no feature. */
     public static final StoredKind<OrphanedRun> ORPHANED_RUNS = register(StoredKind.of(
                     "orphaned-run", "_dkron/orphans/", LEADER_STATE, Codec.of(OrphanedRun::write, OrphanedRun::read))
             .namedBy(run -> run.name())
@@ -396,7 +383,7 @@ public final class StoredKinds {
                     Codec.of(at -> TEXT.write(at.toString()), value -> Instant.parse(TEXT.read(value))))
             .readAtTakeover());
 
-    /** One for a job at most. An older server ignores these and lists no undone work, so they need no feature. */
+    /** One for a job at most. */
     public static final StoredKind<UndoneWorkDismissal> DISMISSALS = register(StoredKind.of(
                     "dismissal",
                     "_dkron/dismissals/",

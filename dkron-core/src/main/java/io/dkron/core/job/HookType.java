@@ -163,7 +163,7 @@ final class HookType extends FieldType<Optional<JobHook>> {
                             .text("verify", hook.verify().text())
                             .mapOrNull("params", hook.params())
                             .mapOrNull("when", hook.when());
-                    // Only if set: older servers refuse keys that they do not know.
+                    // Only if set, so that the stored form of other hooks stays the same.
                     if (!hook.dedupe().isEmpty()) {
                         json.text("dedupe", hook.dedupe());
                     }

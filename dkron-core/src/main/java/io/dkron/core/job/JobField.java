@@ -1,6 +1,5 @@
 package io.dkron.core.job;
 
-import io.dkron.core.feature.Feature;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonName;
 import io.dkron.core.json.JsonOut;
@@ -36,7 +35,6 @@ public final class JobField<T> implements JobProperty {
     private final T defaultValue;
     private final Presence presence;
     private final Optional<BiConsumer<T, Problems>> check;
-    private final Optional<Feature> feature;
     private final FieldGroup group;
     private final boolean advanced;
     private final String label;
@@ -51,7 +49,6 @@ public final class JobField<T> implements JobProperty {
         defaultValue = row.defaultValue;
         presence = row.presence;
         check = row.check;
-        feature = row.feature;
         group = row.group;
         advanced = row.advanced;
         label = row.label;
@@ -85,11 +82,6 @@ public final class JobField<T> implements JobProperty {
     /** Whether few jobs need the field, so that a form may hide it at first. */
     public boolean isAdvanced() {
         return advanced;
-    }
-
-    /** What all servers must support before a job may set this field. */
-    public Optional<Feature> feature() {
-        return feature;
     }
 
     public T defaultValue() {
@@ -178,7 +170,6 @@ public final class JobField<T> implements JobProperty {
         private T defaultValue;
         private Presence presence = Presence.IF_SET;
         private Optional<BiConsumer<T, Problems>> check = Optional.empty();
-        private Optional<Feature> feature = Optional.empty();
         private boolean advanced;
         private String help;
         private String example;
@@ -212,12 +203,6 @@ public final class JobField<T> implements JobProperty {
         /** A rule for values from clients, beyond those of the type. Rules for several fields are {@link JobRules}. */
         Builder<T> check(BiConsumer<T, Problems> rule) {
             check = Optional.of(rule);
-            return this;
-        }
-
-        /** Every new field needs this, because an older leader would ignore the field. */
-        Builder<T> needs(Feature needed) {
-            feature = Optional.of(needed);
             return this;
         }
 

@@ -17,7 +17,6 @@ import static io.dkron.core.job.ScalarTypes.positiveDuration;
 import static io.dkron.core.job.ScalarTypes.text;
 import static io.dkron.core.job.ScalarTypes.time;
 
-import io.dkron.core.feature.Feature;
 import io.dkron.core.job.ScalarTypes.ChoiceType;
 import io.dkron.core.schedule.DayRules.OnExcluded;
 import io.dkron.core.schedule.JobZone;
@@ -309,13 +308,11 @@ public final class JobFields {
                     "description", multilineText(4_000), FieldGroup.GENERAL, "Description")
             .help("What the job does, and what to do if it fails. Plain text; line breaks are kept.")
             .example("Copies the database to the archive.")
-            .needs(Feature.JOB_DESCRIPTIONS)
             .add();
 
     public static final JobField<List<JobLink>> LINKS = field("links", new LinksType(), FieldGroup.GENERAL, "Links")
             .help("Web pages about the job, such as its runbook or a dashboard.")
             .example("[{\"title\":\"Runbook\",\"url\":\"https://wiki.example/backup\"}]")
-            .needs(Feature.JOB_DESCRIPTIONS)
             .add();
 
     public static final JobField<Place> PLACE = field(
@@ -325,14 +322,12 @@ public final class JobFields {
                     "Choice of nodes")
             .help("Which nodes run the job if more match than the count in its tags.")
             .example("least_busy")
-            .needs(Feature.PLACEMENT)
             .add();
 
     public static final JobField<Integer> WEIGHT = field("weight", integer(1, 1_000_000), FieldGroup.TARGETS, "Weight")
             .help("How many of a node's slots one execution takes.")
             .example("2")
             .advanced()
-            .needs(Feature.PLACEMENT)
             .add();
 
     public static final JobField<RetryNode> RETRY_NODE = field(
@@ -343,7 +338,6 @@ public final class JobFields {
             .help("Where a failed attempt is repeated. Another node needs a count in the tags.")
             .example("other")
             .advanced()
-            .needs(Feature.PLACEMENT)
             .add();
 
     public static final JobField<List<String>> RETRY_ON = field(
@@ -352,20 +346,17 @@ public final class JobFields {
             .example("[\"exit:75\",\"timeout\"]")
             .check(RetryCauses::check)
             .advanced()
-            .needs(Feature.PLACEMENT)
             .add();
 
     public static final JobField<Optional<Wave>> WAVE = field("wave", new WaveType(), FieldGroup.TARGETS, "Waves")
             .help("The job runs on its nodes a few at a time, and stops if too many fail.")
             .example("{\"size\":\"10%\",\"pause\":\"30s\",\"max_failures\":0}")
-            .needs(Feature.WAVES)
             .add();
 
     public static final JobField<List<JobParameter>> PARAMS = field(
                     "params", new ParametersType(), FieldGroup.PARAMETERS, "Parameters")
             .help("Values that a run can be given, by name. A process gets limit as DKRON_PARAM_LIMIT.")
             .example("{\"limit\":{\"type\":\"integer\",\"default\":100,\"max\":1000}}")
-            .needs(Feature.PARAMETERS)
             .add();
 
     public static final JobField<Overlap> OVERLAP = field(
@@ -382,7 +373,6 @@ public final class JobFields {
                     "If still running")
             .help("What a run does while an earlier one has not ended. It sets concurrency to forbid.")
             .example("queue")
-            .needs(Feature.QUEUES)
             .add();
 
     public static final JobField<SortedMap<String, Integer>> POOLS = field(
@@ -390,14 +380,12 @@ public final class JobFields {
             .help(
                     "The slots that a run takes in each pool, until its last retry has ended. It waits until they are free.")
             .example("{\"db\":1}")
-            .needs(Feature.QUEUES)
             .add();
 
     public static final JobField<Integer> PRIORITY = field("priority", integer(0, 100), FieldGroup.QUEUE, "Priority")
             .help("Waiting runs with a higher number start first. Each minute of waiting adds one.")
             .example("80")
             .defaultValue(50)
-            .needs(Feature.QUEUES)
             .add();
 
     public static final JobField<Integer> QUEUE_LIMIT = field(
@@ -405,21 +393,18 @@ public final class JobFields {
             .help("How many runs of the job may wait. Further ones are missed.")
             .example("10")
             .defaultValue(100)
-            .needs(Feature.QUEUES)
             .add();
 
     public static final JobField<String> QUEUE_TIMEOUT = field(
                     "queue_timeout", positiveDuration(), FieldGroup.QUEUE, "Longest wait")
             .help("A run that has waited this long is missed. Empty: no limit.")
             .example("30m")
-            .needs(Feature.QUEUES)
             .add();
 
     public static final JobField<Integer> SUSPEND_AFTER = field(
                     "suspend_after", integer(0, 1_000), FieldGroup.RETRIES, "Suspend after")
             .help("The job is suspended, and an alert opens, after so many failed runs in a row. 0 means never.")
             .example("3")
-            .needs(Feature.SUSPENSIONS)
             .add();
 
     public static final JobField<String> JITTER = field("jitter", duration(), FieldGroup.SCHEDULE, "Spread starts over")
@@ -427,7 +412,6 @@ public final class JobFields {
             .example("5m")
             .check(Jitter::check)
             .advanced()
-            .needs(Feature.PLACEMENT)
             .add();
 
     public static final JobField<List<Need>> NEEDS = field(
@@ -435,7 +419,6 @@ public final class JobFields {
             .help(
                     "Jobs that this one runs after, each with the end that it needs: success, failure, always, or an exit code such as exit:3.")
             .example("[{\"job\":\"extract\"},{\"job\":\"rates\",\"on\":\"failure\"}]")
-            .needs(Feature.PIPELINES)
             .add();
 
     public static final JobField<Join> JOIN = field(
@@ -445,21 +428,18 @@ public final class JobFields {
                     "Waits for")
             .help("Whether all parents must end as needed, or the first that does starts the job.")
             .example("any")
-            .needs(Feature.PIPELINES)
             .add();
 
     public static final JobField<Optional<JobHook>> HOOK = field(
                     "hook", new HookType(), FieldGroup.WEBHOOK, "Incoming webhook")
             .help("Lets another system start the job by POST /v1/hooks/NAME, without a login.")
             .example("{\"secret\":\"deploy-hook\",\"verify\":\"github\",\"params\":null,\"when\":null}")
-            .needs(Feature.WEBHOOKS)
             .add();
 
     public static final JobField<RetentionLimits> KEEP = field(
                     "keep", new RetentionLimitsType(), FieldGroup.OUTPUT, "Keep runs")
             .help("How many ended runs stay in the store, and for how long. Successes never evict a failure.")
             .example("{\"runs\":500,\"failures\":200,\"age\":\"2160h\"}")
-            .needs(Feature.RETENTION)
             .add();
 
     public static final JobField<JoinPeriod> JOIN_PERIOD = field(
@@ -476,7 +456,6 @@ public final class JobFields {
                     "Joins runs for")
             .help("The job starts when each parent has ended for the same period, in its time zone or else in theirs.")
             .example("day")
-            .needs(Feature.PIPELINE_PERIODS)
             .add();
 
     public static final JobField<OverlapScope> OVERLAP_SCOPE = field(
@@ -486,14 +465,12 @@ public final class JobFields {
                     "Overlap applies to")
             .help("For the first job of a pipeline: whether it counts as running until its followers have ended too.")
             .example("chain")
-            .needs(Feature.PIPELINE_PERIODS)
             .add();
 
     public static final JobField<Optional<TaskPolicy>> TASKS = field(
                     "tasks", new TaskPolicyType(), FieldGroup.QUEUE, "Tasks")
             .help("The job takes tasks: single runs that a program schedules, each with a key and a payload.")
             .example("{\"parallel\":10,\"rate\":\"100/s\",\"limit\":1000000}")
-            .needs(Feature.TASKS)
             .add();
 
     public static final JobField<OnLost> ON_LOST = field(
@@ -504,7 +481,6 @@ public final class JobFields {
             .help("Whether an attempt runs again if its node or worker is gone. Two attempts can then overlap.")
             .example("retry")
             .advanced()
-            .needs(Feature.LOST_RUNS)
             .add();
 
     public static final JobField<ValueCondition> WHEN = field(
@@ -513,7 +489,6 @@ public final class JobFields {
                     "For each of the job's parameters, the values with which it follows its parents. With others it is not needed.")
             .example("{\"limit\":[\"100\",\"1000\"]}")
             .advanced()
-            .needs(Feature.CONDITIONS)
             .add();
 
     public static final JobField<Boolean> ALLOW_FAILURE = field(
@@ -521,7 +496,6 @@ public final class JobFields {
             .help("A failure is tolerated: the followers go on, the chain run can succeed, and a repair leaves it.")
             .example("true")
             .advanced()
-            .needs(Feature.CONDITIONS)
             .add();
 
     public static final JobField<String> CHAIN_TIMEOUT = field(
@@ -529,7 +503,6 @@ public final class JobFields {
             .help("The job must have ended this long after its chain run, or the resume, began. Empty: no limit.")
             .example("4h")
             .advanced()
-            .needs(Feature.CONDITIONS)
             .add();
 
     // New fields go above this line.

@@ -64,10 +64,4 @@ public record JobHook(
         return !params.isEmpty()
                 || when.keySet().stream().anyMatch(key -> headerOf(key).isEmpty());
     }
-
-    boolean hasOptions() {
-        return !dedupe.isEmpty()
-                || acceptSkipped
-                || when.keySet().stream().anyMatch(key -> headerOf(key).isPresent());
-    }
 }

@@ -195,7 +195,7 @@ public final class JobJson {
         return write(job, List.of(), Profile.STORE);
     }
 
-    /** A shorter stored form, which needs {@link io.dkron.core.feature.Feature#COMPACT_RECORDS}. */
+    /** A shorter stored form, for a job with a long history. */
     public static byte[] storePacked(Job job) {
         return Json.render(json -> JobRecord.write(json, job, true));
     }

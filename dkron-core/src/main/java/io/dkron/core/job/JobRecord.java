@@ -59,7 +59,7 @@ final class JobRecord {
 
     private JobRecord() {}
 
-    /** @param packed whether the last groups get the form of {@link RecentGroupsPacker}, which older servers ignore */
+    /** @param packed whether the last groups get the form of {@link RecentGroupsPacker} */
     static void write(JsonOut json, Job job, boolean packed) {
         JobState s = job.state();
         JobWriter.writeFields(json.startObject(), job, List.of(), Profile.STORE);

@@ -121,7 +121,6 @@ final class NeedsType extends FieldType<List<Need>> {
             if (need.on() != Need.Outcome.SUCCESS) {
                 json.text("on", need.on().text());
             }
-            // Only if set: older servers refuse keys that they do not know.
             if (!need.when().isEmpty()) {
                 ValueConditionType.write(json.name("when"), need.when());
             }

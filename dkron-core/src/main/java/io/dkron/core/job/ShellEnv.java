@@ -79,7 +79,7 @@ public final class ShellEnv {
         return plain(object).orElseGet(() -> MARK + new String(Json.write(object), StandardCharsets.UTF_8));
     }
 
-    /** The form {@code A=1,B=2}, which older agents understand too; empty if it would be ambiguous. */
+    /** The form {@code A=1,B=2}; empty if it would be ambiguous. */
     private static Optional<String> plain(Map<String, Object> object) {
         StringBuilder text = new StringBuilder();
         List<Map.Entry<String, String>> entries = new ArrayList<>();

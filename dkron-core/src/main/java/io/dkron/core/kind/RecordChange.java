@@ -1,6 +1,5 @@
 package io.dkron.core.kind;
 
-import io.dkron.core.feature.Feature;
 import io.dkron.core.store.Keys;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * A user's put or delete of one record of a {@linkplain StoredKind#role managed} kind.
@@ -79,10 +77,6 @@ public record RecordChange<T>(
     /** The stored form of the value; empty for a deletion. */
     public Optional<byte[]> bytes() {
         return value.map(kind::write);
-    }
-
-    public Set<Feature> features() {
-        return value.map(kind::features).orElse(Set.of());
     }
 
     @Override

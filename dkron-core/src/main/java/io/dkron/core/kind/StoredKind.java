@@ -1,7 +1,6 @@
 package io.dkron.core.kind;
 
 import io.dkron.core.access.Role;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.store.Codec;
 import io.dkron.core.store.Entries;
@@ -13,7 +12,6 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
@@ -83,7 +81,6 @@ public final class StoredKind<T> {
     private final Limit limit;
     private final Function<JobDefinition, Collection<String>> references;
     private final Optional<Function<T, String>> versioning;
-    private final Function<T, Set<Feature>> features;
 
     private StoredKind(Builder<T> builder) {
         name = builder.name;
@@ -99,7 +96,6 @@ public final class StoredKind<T> {
         limit = builder.limit;
         references = builder.references;
         versioning = builder.versioning;
-        features = builder.features;
     }
 
     /**
@@ -153,11 +149,6 @@ public final class StoredKind<T> {
     /** The names of the records of this kind that the job refers to. */
     public Collection<String> referencedBy(JobDefinition job) {
         return references.apply(job);
-    }
-
-    /** The features that every server must have before this value may be stored. */
-    public Set<Feature> features(T value) {
-        return features.apply(value);
     }
 
     /** A number above 0 that changes with the stored form, for ETags. */
@@ -261,7 +252,6 @@ public final class StoredKind<T> {
         private Limit limit = Limit.NONE;
         private Function<JobDefinition, Collection<String>> references = job -> List.of();
         private Optional<Function<T, String>> versioning = Optional.empty();
-        private Function<T, Set<Feature>> features = value -> Set.of();
 
         private Builder(String name, String path, Scope scope, Function<T, byte[]> writer, Reader<T> reader) {
             this.name = name;
@@ -314,12 +304,6 @@ public final class StoredKind<T> {
         /** Conditions compare this text in place of the revision. */
         public Builder<T> versionedBy(Function<T, String> version) {
             versioning = Optional.of(version);
-            return this;
-        }
-
-        /** A value may use features that older servers would misread; it is refused while a server lacks one. */
-        public Builder<T> usingFeatures(Function<T, Set<Feature>> used) {
-            features = used;
             return this;
         }
 

@@ -61,14 +61,12 @@ public record QueuedRun(
         /**
          * @param inTurn a manual run must not overlap the other runs of its job
          * @param scoped whether other chain runs of its root wait for the end of this run's
-         * @param hasRerunLane false while a server lacks the feature {@code run-lifecycle}
          */
-        public static Lane of(PendingRun run, boolean inTurn, boolean scoped, boolean hasRerunLane) {
+        public static Lane of(PendingRun run, boolean inTurn, boolean scoped) {
             Lane usual = run.isRequested() && !inTurn ? IGNORES_OVERLAP : IN_TURN;
             return switch (run.input().runClass()) {
                 case REGULAR -> usual;
-                case RERUN ->
-                    hasRerunLane && (inTurn || scoped || !run.input().chain().isEmpty()) ? RERUN : usual;
+                case RERUN -> inTurn || scoped || !run.input().chain().isEmpty() ? RERUN : usual;
                 // A follower that yielded to all, and waited without limit, would hold up the fresh runs of its root.
                 case BACKFILL -> run.trigger() == Trigger.DEPENDENT && scoped ? RERUN : BACKFILL;
                 case TASK -> BACKFILL;

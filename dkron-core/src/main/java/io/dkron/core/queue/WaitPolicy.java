@@ -71,24 +71,6 @@ public final class WaitPolicy {
         return kind == RunKind.SCHEDULED || kind == RunKind.FOLLOWER || kind == RunKind.WEBHOOK;
     }
 
-    /** As {@link #onArrival}, while a server lacks the feature {@code run-lifecycle}. */
-    public static Action duringUpgrade(RunKind kind, WaitReason reason) {
-        return switch (reason) {
-            case QUARANTINE, INACTIVE, SUSPENSION, OVERLAP, POOL, NODE_FULL -> onArrival(kind, reason);
-            case CORDON ->
-                kind == RunKind.SCHEDULED || kind == RunKind.BACKFILL ? onArrival(kind, reason) : Action.DROP;
-            case NODE_AWAY, NO_WORKER ->
-                switch (kind) {
-                    case SCHEDULED, EXECUTION -> Action.GRACE;
-                    case FOLLOWER, RERUN, WEBHOOK, BACKFILL -> Action.PROCEED;
-                    case TASK -> Action.WAIT;
-                    case MANUAL, MANUAL_IN_TURN, IMPLIED, RESUME -> Action.DROP;
-                };
-            case WORKERS_UNKNOWN -> Action.PROCEED;
-            case WORKERS_BUSY -> Action.DROP;
-        };
-    }
-
     /** For a run that is queued already when the reason arises. A delivery outlasts a suspension: few senders repeat one. */
     public static Action inQueue(RunKind kind, WaitReason reason) {
         if (kind == RunKind.BACKFILL || (reason == WaitReason.SUSPENSION && kind != RunKind.WEBHOOK)) {

@@ -1,6 +1,5 @@
 package io.dkron.core.schedule;
 
-import io.dkron.core.feature.Feature;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.problem.InvalidInputException;
@@ -232,15 +231,6 @@ public final class WorkCalendar {
                 Stream.concat(ownDays.stream(), dates.stream().map(LocalDate::toString))
                         .toList());
         return of(name, fields, Optional.of(ownDays));
-    }
-
-    public boolean hasWindows() {
-        return !windows.isEmpty();
-    }
-
-    /** The features that it uses. */
-    public Set<Feature> features() {
-        return holidays().isPresent() || hasWindows() ? Set.of(Feature.HOLIDAYS_AND_WINDOWS) : Set.of();
     }
 
     /** The form in the API, as a new map. */

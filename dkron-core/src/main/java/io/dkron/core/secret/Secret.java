@@ -2,7 +2,6 @@ package io.dkron.core.secret;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.job.JobDefinition;
 import java.time.Instant;
 import java.util.List;
@@ -61,11 +60,6 @@ public record Secret(
         List<String> others =
                 callers.stream().filter(name -> !removed.contains(name)).toList();
         return new Secret(name, sealed, key, jobs, others, changed, changedBy);
-    }
-
-    /** The features that it uses. */
-    public Set<Feature> features() {
-        return callers.isEmpty() ? Set.of() : Set.of(Feature.SECRET_CALLERS);
     }
 
     @Override

@@ -106,10 +106,7 @@ public final class TaskExplainer {
                 .filter(bulk -> bulk.change().pausesStarts())
                 .map(bulk ->
                         new Cause("tasks-change", "the change " + bulk.change().text() + " is under way", ""))
-                .or(() -> reason.map(why -> causeOf(job, why)))
-                .or(() -> Optional.of(
-                                new Cause("tasks-nodes", "none of its available nodes supports tasks", "Upgrade them."))
-                        .filter(any -> source.nodes(job.definition()) == TaskSource.Nodes.UNSUPPORTED));
+                .or(() -> reason.map(why -> causeOf(job, why)));
     }
 
     private Cause causeOf(Job job, WaitReason reason) {

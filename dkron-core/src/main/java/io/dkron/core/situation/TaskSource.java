@@ -10,8 +10,6 @@ public interface TaskSource {
     enum Nodes {
         READY,
         FULL,
-        /** The available ones do not announce support for tasks. */
-        UNSUPPORTED,
         NONE
     }
 

@@ -6,7 +6,7 @@ import java.util.Objects;
 /**
  * The keys and formats of all values in a store.
  *
- * @param packedJobs writes a shorter form, which {@code jobs} reads too, but older servers do not
+ * @param packedJobs writes a shorter form, which {@code jobs} reads too
  */
 public record Layout(Keys keys, Codec<Job> jobs, Codec<Job> packedJobs, ExecutionCodec executions) {
     public Layout {

@@ -12,11 +12,6 @@ public sealed interface TaskRequest {
     /** Tells a repetition of this change from another change under the same request id. It is stored. */
     String signature();
 
-    /** Whether a server needs the feature {@code task-controls} to understand it. */
-    default boolean needsControls() {
-        return false;
-    }
-
     /** @param replace a known key takes the new time and payload */
     record Add(List<TaskSpec> tasks, boolean replace) implements TaskRequest {
         public Add {
@@ -74,11 +69,6 @@ public sealed interface TaskRequest {
         public String signature() {
             return "n";
         }
-
-        @Override
-        public boolean needsControls() {
-            return true;
-        }
     }
 
     record Bulk(BulkChange change) implements TaskRequest {
@@ -92,11 +82,6 @@ public sealed interface TaskRequest {
                 case CANCEL_SCHEDULED -> "S";
                 case DELETE_ENDED -> "D";
             };
-        }
-
-        @Override
-        public boolean needsControls() {
-            return change == BulkChange.DELETE_ENDED;
         }
     }
 }

@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param bulk the change of many tasks that is under way
  * @param bulkRequests the last requests for such changes. A repeated one would also hit the tasks that came since
  * @param dropped the failed tasks that were deleted because the job had too many
- * @param failedBefore all failed tasks have an earlier time, and no later failure will. An older leader drops it
+ * @param failedBefore all failed tasks have an earlier time, and no later failure will
  */
 public record TaskTotals(
         JobName job,

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.dkron.core.cluster.LeaderRecord;
-import io.dkron.core.feature.FeatureSet;
+import io.dkron.core.cluster.StoreFormat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class BackupFileTest {
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
     private static final LeaderRecord COMMIT =
-            new LeaderRecord("c1", 7, "n1", "x", 3, NOW).using(FeatureSet.parse("node-limits"));
+            new LeaderRecord("c1", 7, "n1", "x", 3, NOW).with(StoreFormat.parse("node-limits"));
     private static final int GZIP_HEADER = 10;
 
     /** Every later version must read this. */
@@ -71,7 +71,7 @@ class BackupFileTest {
                         "1.0.0",
                         "c1",
                         NOW,
-                        COMMIT.features(),
+                        COMMIT.format(),
                         "903b04d88bbcb4c6660f9760f0aad60848fc08cdf2009c929a069b595d09b532"));
     }
 

@@ -14,6 +14,7 @@ import io.dkron.core.backup.BackupException.Reason;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.cluster.Progress;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.engine.Claim;
 import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.StoredKinds;
@@ -26,7 +27,6 @@ import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Trigger;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.ChangeRecords;
 import io.dkron.core.job.Job;
@@ -63,7 +63,7 @@ class StoreRestorerTest {
     private static final Instant TAKEN = Instant.parse("2026-01-02T03:04:05Z");
     private static final Instant NOW = TAKEN.plusSeconds(3600);
     private static final LeaderRecord SOURCE =
-            new LeaderRecord("old", 90, "n1", "x", 3, TAKEN).using(FeatureSet.parse("node-limits"));
+            new LeaderRecord("old", 90, "n1", "x", 3, TAKEN).with(StoreFormat.parse("node-limits"));
     private static final Layout LAYOUT = Layout.json("new");
     private static final Limits SMALLEST = new Limits(32, 256 << 10, 128 << 10);
     private static final Origin ADMIN = new Origin("root", "password", "", "");
@@ -96,7 +96,7 @@ class StoreRestorerTest {
     }
 
     @Test
-    void P27theTargetKeepsItsClusterIdGetsAHigherTermAndTheFeaturesOfTheBackup() throws IOException {
+    void P27theTargetKeepsItsClusterIdGetsAHigherTermAndMigratesAnOlderBackup() throws IOException {
         LeaderRecord before = taken().record();
 
         restore(false);
@@ -104,7 +104,8 @@ class StoreRestorerTest {
         LeaderRecord after = leader();
         assertThat(after.clusterId()).isEqualTo(before.clusterId());
         assertThat(after.term()).isEqualTo(before.term() + 1);
-        assertThat(after.features()).isEqualTo(SOURCE.features());
+        assertThat(after.format().text()).isEqualTo("format-6,from-5");
+        assertThat(taken().record().format()).isEqualTo(StoreFormat.CURRENT);
     }
 
     @Test

@@ -2,65 +2,51 @@ package io.dkron.core.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dkron.core.feature.Feature;
-import io.dkron.core.feature.FeatureSet;
-import io.dkron.core.json.Json;
 import java.time.Instant;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LeaderRecordsTest {
-    private static final LeaderRecord PLAIN = new LeaderRecord("c", 3, "n", "x", 7, Instant.EPOCH);
-    private static final FeatureSet EARLY =
-            FeatureSet.parse("secret-callers,holidays-and-windows,grace-periods,node-limits,weekday-before-last-day");
+    private static final LeaderRecord RECORD = new LeaderRecord("c", 3, "n", "x", 7, Instant.EPOCH);
+    private static final String COMMON =
+            "{'cluster':'c','term':3,'node':'n','nonce':'x',%s,'beat':'1970-01-01T00:00:00Z'%s}";
 
-    /** What versions without the field {@code features} do with a record. */
-    private static long sequenceForEarlyVersions(LeaderRecord record) {
-        return Long.parseLong(
-                Json.readObject(LeaderRecords.JSON.write(record)).get("seq").toString());
+    private static byte[] stored(String sequence, String features) {
+        return COMMON.formatted(sequence, features).replace('\'', '"').getBytes(UTF_8);
+    }
+
+    /** Release 1.0.0 stops at the unknown feature, and the first previews at the missing field {@code seq}. */
+    @Test
+    void p26TheRecordKeepsEarlierReleasesFromLeading() {
+        assertThat(LeaderRecords.JSON.write(RECORD)).isEqualTo(stored("'sequence':7", ",'features':'format-6'"));
     }
 
     @Test
-    void p26WithoutFeaturesTheRecordIsThatOfEarlyVersions() {
-        assertThat(new String(LeaderRecords.JSON.write(PLAIN), UTF_8))
-                .isEqualTo("{\"cluster\":\"c\",\"term\":3,\"node\":\"n\",\"nonce\":\"x\",\"seq\":7,"
-                        + "\"beat\":\"1970-01-01T00:00:00Z\"}");
+    void p26TheRecordsOfEarlierReleasesAreFormat5() {
+        assertThat(LeaderRecords.JSON.read(stored("'seq':7", ""))).isEqualTo(RECORD.with(new StoreFormat(5, 5, "")));
+        assertThat(LeaderRecords.JSON.read(stored("'seq':'upgrade it','sequence':7", ",'features':'queues,tasks'")))
+                .isEqualTo(RECORD.with(new StoreFormat(5, 5, "queues,tasks")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {"format-6;6;6", "format-6,from-5;6;5", "format-12,from-6;12;6", "tasks;5;5"})
+    void p26TheFormatOutlivesCommitsTakeoversAndRecoveries(String text, int version, int data) {
+        LeaderRecord later = RECORD.with(StoreFormat.parse(text))
+                .next(Instant.EPOCH)
+                .succeeded("m", "y", Instant.EPOCH)
+                .in("d");
+
+        assertThat(LeaderRecords.JSON.read(LeaderRecords.JSON.write(later)).format())
+                .isEqualTo(new StoreFormat(version, data, text));
     }
 
     @Test
-    void p26FeaturesThatEarlyVersionsHaveLeaveTheRecordReadable() {
-        assertThat(sequenceForEarlyVersions(PLAIN.using(EARLY))).isEqualTo(7);
-        assertThat(FeatureSet.of(Stream.of(Feature.values())
-                        .filter(Feature::predatesRecord)
-                        .toList()))
-                .isEqualTo(EARLY);
-    }
-
-    @Test
-    void p26AnyOtherFeatureMakesItUnreadableForThem() {
-        assertThatThrownBy(() -> sequenceForEarlyVersions(PLAIN.using(FeatureSet.parse("time-travel"))))
-                .isInstanceOf(NumberFormatException.class)
-                .hasMessageContaining("upgrade");
-    }
-
-    @Test
-    void p26BothFormsAreReadBack() {
-        for (LeaderRecord record :
-                new LeaderRecord[] {PLAIN, PLAIN.using(EARLY), PLAIN.using(FeatureSet.parse("time-travel"))}) {
-            assertThat(LeaderRecords.JSON.read(LeaderRecords.JSON.write(record)))
-                    .isEqualTo(record);
-        }
-    }
-
-    @Test
-    void p26FeaturesOutliveCommitsTakeoversAndRecoveries() {
-        assertThat(PLAIN.using(EARLY)
-                        .next(Instant.EPOCH)
-                        .succeeded("m", "y", Instant.EPOCH)
-                        .in("d")
-                        .features())
-                .isEqualTo(EARLY);
+    void p26AServerAnnouncesAllThatRelease1Knows() {
+        assertThat(StoreFormat.FEATURES_OF_1_0).hasSize(31).doesNotHaveDuplicates();
+        assertThat(StoreFormat.parse(StoreFormat.ANNOUNCEMENT).version()).isEqualTo(StoreFormat.VERSION);
     }
 }

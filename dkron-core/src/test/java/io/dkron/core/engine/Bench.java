@@ -13,9 +13,6 @@ import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
-import io.dkron.core.feature.Feature;
-import io.dkron.core.feature.FeatureHold;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
@@ -36,7 +33,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
@@ -64,8 +60,6 @@ public final class Bench {
     boolean refuseDispatches;
     final java.util.Set<String> refusing = new java.util.HashSet<>();
     List<Member> members = List.of();
-    FeatureSet supported = FeatureSet.SUPPORTED;
-    FeatureHold hold = FeatureHold.NONE;
     EngineSettings settings = EngineSettings.of("node1");
     Timetable.Factory timetables = new ScheduleTimetables(java.time.ZoneOffset.UTC);
     private LeaderEngine engine;
@@ -101,7 +95,7 @@ public final class Bench {
         held.clear();
         engine =
                 new LeaderEngine(settings, layout, timetables, new SplittableRandom(1)::nextLong, () -> "uid" + ++uids);
-        step(new Event.Members(now, members.isEmpty() ? List.of(member("node1")) : members, supported, hold));
+        step(new Event.Members(now, members.isEmpty() ? List.of(member("node1")) : members));
         elect(gap);
     }
 
@@ -113,25 +107,7 @@ public final class Bench {
     /** Who is a member from now on. */
     void members(Member... now) {
         members = List.of(now);
-        step(new Event.Members(this.now, members, supported, hold));
-    }
-
-    /** From now on, one server lacks the feature. */
-    void withServerThatLacks(Feature feature) {
-        supported = supported.minus(FeatureSet.of(Set.of(feature)));
-        step(new Event.Members(now, members.isEmpty() ? List.of(member("node1")) : members, supported, hold));
-    }
-
-    /** From now on, these servers have {@code hold-features}. */
-    void holdFeatures(String... servers) {
-        hold = new FeatureHold(List.of(servers));
-        step(new Event.Members(now, members.isEmpty() ? List.of(member("node1")) : members, supported, hold));
-    }
-
-    FeatureSet usedFeatures() {
-        return LeaderRecords.JSON
-                .read(store.get(layout.keys().leader()).orElseThrow().value())
-                .features();
+        step(new Event.Members(this.now, members));
     }
 
     Member member(String name) {

@@ -12,7 +12,6 @@ import io.dkron.core.access.Grant;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunOrder;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.JobName;
 import io.dkron.core.task.TaskRequest;
 import java.util.List;
@@ -81,21 +80,16 @@ class BlockedWorkTest extends MachineBench {
     }
 
     @Test
-    void settlingWorksUnderHoldFeaturesAndSparesLiveRuns() {
-        bench.holdFeatures("node1");
-        FeatureSet used = bench.usedFeatures();
+    void settlingSparesLiveRuns() {
         start("a", ANY, FORBID);
         lose("a");
         join("b");
         bench.run("job");
-        assertThat(alert("job").orElseThrow()).doesNotContain("--retry");
-        assertThat(settle("job", true)).isInstanceOf(Outcome.NeedsUpgrade.class);
 
         settle("job", false);
 
         assertThat(runs.states("job")).containsExactly(FAILED, RUNNING);
         assertThat(bench.all(Effect.Cancel.class)).isEmpty();
-        assertThat(bench.usedFeatures()).isEqualTo(used);
         assertThat(alert("job")).isEmpty();
     }
 

@@ -8,9 +8,7 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.RunOrder;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.job.Alert;
-import io.dkron.core.job.JobFeatures;
 import io.dkron.core.verdict.RepairPlan;
 import java.time.Duration;
 import java.util.List;
@@ -318,15 +316,5 @@ class BranchTest extends BranchFixture {
                 .map(this::verdict)
                 .containsExactly("not_needed when", "not_needed when", "success");
         assertThat(pipeline.plan(2, 5, Caller.SYSTEM).starts()).isEmpty();
-    }
-
-    @Test
-    void p26EachNewKeyNeedsTheFeature() {
-        branches();
-
-        assertThat(List.of("left", "join"))
-                .allMatch(job -> JobFeatures.of(bench.job(job).definition()).contains(Feature.CONDITIONS));
-        assertThat(JobFeatures.of(bench.job("extract").definition())).doesNotContain(Feature.CONDITIONS);
-        assertThat(chains.featuresInUse()).contains(Feature.CONDITIONS);
     }
 }

@@ -4,15 +4,12 @@ import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
-import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
-import io.dkron.core.feature.Feature;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
@@ -30,7 +27,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -184,15 +180,6 @@ final class ChainBench {
 
     List<String> keys(StoredKind<?> kind) {
         return entries(kind).stream().map(Entry::key).toList();
-    }
-
-    List<Feature> featuresInUse() {
-        byte[] leader =
-                bench.store.get(bench.layout.keys().leader()).orElseThrow().value();
-        return Stream.of(Feature.values())
-                .filter(feature ->
-                        LeaderRecords.JSON.read(leader).features().containsAll(FeatureSet.of(Set.of(feature))))
-                .toList();
     }
 
     /** Newest first. */

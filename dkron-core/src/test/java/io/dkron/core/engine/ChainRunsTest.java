@@ -6,12 +6,10 @@ import io.dkron.core.access.Role;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepState;
-import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunOrder;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.job.Concurrency;
 import io.dkron.core.job.Expectations;
 import io.dkron.core.job.JobFields;
@@ -188,25 +186,6 @@ class ChainRunsTest {
 
         assertThat(chains.states())
                 .isEqualTo("cleanup=running join=not_reached left=success right=skipped root=success");
-    }
-
-    @Test
-    void p31DuringAnUpgradeTheLateSuccessOfALostParentBeginsAChainRun() {
-        bench.withServerThatLacks(Feature.RUN_LIFECYCLE);
-        bench.members(bench.member("node1"), bench.member("far"));
-        bench.save(Bench.manual("a").tags(Map.of("n", "far")));
-        bench.save(Bench.manual("next").tags(Map.of("n", "node1")).parent(new JobName("a")));
-        bench.save(ChainBench.needing("cleanup", "next always").tags(Map.of("n", "node1")));
-        bench.run("a");
-        bench.members(bench.member("node1"), bench.member("far", MemberStatus.FAILED));
-        bench.pass(bench.settings.lostAfter().plusSeconds(1));
-        chains.succeed("cleanup");
-        assertThat(chains.states()).isEqualTo("a=failed cleanup=success next=not_reached");
-        assertThat(chains.step("a").reason().code()).isEqualTo("lost");
-
-        chains.succeed("a");
-        assertThat(chains.all()).hasSize(2);
-        assertThat(bench.executions("next")).hasSize(1);
     }
 
     @Test
@@ -576,7 +555,7 @@ class ChainRunsTest {
     }
 
     @Test
-    void p26APlainChainUsesNoFeatureAndSurvivesALeaderWithoutChainRuns() {
+    void aPlainChainSurvivesALeaderWithoutChainRuns() {
         bench.save(Bench.manual("a"));
         bench.save(Bench.manual("b").parent(new JobName("a")));
         bench.save(Bench.manual("c").parent(new JobName("b")));
@@ -591,6 +570,5 @@ class ChainRunsTest {
         assertThat(chains.all())
                 .extracting(run -> run.root() + " " + run.state().text())
                 .containsExactlyInAnyOrder("a incomplete", "b running");
-        assertThat(chains.featuresInUse()).isEmpty();
     }
 }

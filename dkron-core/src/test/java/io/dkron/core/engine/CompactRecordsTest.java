@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.execution.ExecutionState;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.job.RecentGroup;
@@ -18,10 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CompactRecordsTest extends TaskFixture {
     CompactRecordsTest() {
         super(Bench.led());
-    }
-
-    private boolean isInUse() {
-        return bench.usedFeatures().names().contains(Feature.COMPACT_RECORDS.text());
     }
 
     private String stored(String key) {
@@ -40,51 +35,25 @@ class CompactRecordsTest extends TaskFixture {
         }
     }
 
-    private void forbid(String how) {
-        if (how.equals("hold")) {
-            bench.holdFeatures("node1");
-        } else {
-            bench.withServerThatLacks(Feature.COMPACT_RECORDS);
-        }
-    }
-
     @Test
-    void p26AFullHistoryIsPackedTogetherWithTheFirstUse() {
+    void aFullHistoryIsPacked() {
         runJob(JobState.MAX_RECENT - 1);
-        assertThat(isInUse()).isFalse();
         int plain = storedJob().length();
         List<RecentGroup> before = bench.job("remind").state().recent();
 
         bench.pass(Duration.ofMinutes(1));
 
-        assertThat(isInUse()).isTrue();
         assertThat(storedJob()).contains("packed_recent").hasSizeLessThan(plain / 2);
         assertThat(bench.job("remind").state().recent())
                 .hasSize(JobState.MAX_RECENT)
                 .containsSequence(before);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"hold", "older server"})
-    void p26RecordsKeepTheReleasedFormWhileTheFeatureMayNotBeUsed(String how) {
-        forbid(how);
-        runJob(JobState.MAX_RECENT + 1);
-        assertThat(storedJob()).contains("\"recent\"").doesNotContain("packed");
-        save("'tasks':{}");
-
-        add("'key':'a','in':'1h','payload':17");
-
-        assertThat(taskKeysInStore()).anyMatch(key -> key.contains("task-payloads"));
-        assertThat(isInUse()).isFalse();
-    }
-
     @Test
     void bothFormsOfPayloadsRunAndReplaceEachOther() {
-        bench.holdFeatures("node1");
-        add("'key':'old','in':'1m','payload':1", "'key':'replaced','in':'1m','payload':2");
-        bench.holdFeatures();
+        String large = "1".repeat(300);
+        add("'key':'old','in':'1m','payload':'" + large + "'", "'key':'replaced','in':'1m','payload':'" + large + "'");
         ask(adding(true, "'key':'replaced','in':'1m','payload':3"));
-        assertThat(isInUse()).isTrue();
         assertThat(taskKeysInStore())
                 .filteredOn(key -> key.contains("task-payloads"))
                 .hasSize(1);
@@ -94,7 +63,7 @@ class CompactRecordsTest extends TaskFixture {
 
         assertThat(bench.orders)
                 .extracting(order -> order.variables().payload())
-                .containsExactly("1", "3");
+                .containsExactly("\"" + large + "\"", "3");
     }
 
     @ParameterizedTest

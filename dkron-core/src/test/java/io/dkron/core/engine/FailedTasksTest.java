@@ -2,6 +2,9 @@ package io.dkron.core.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.cluster.LeaderRecord;
+import io.dkron.core.cluster.LeaderRecords;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobStatus;
@@ -102,12 +105,16 @@ class FailedTasksTest extends TaskFixture {
     }
 
     @Test
-    void failuresThatAnOlderLeaderCountedCanBeNamedAfterATakeover() {
+    void p26FailuresOfTheEarlierFormatCanBeNamedAfterTheMigration() {
         run("a", ExecutionState.FAILED);
         Map<String, Object> older = new HashMap<>(Json.readObject(StoredKinds.TASK_TOTALS.write(totals())));
         older.remove("failed_before");
         bench.store.commit(
                 new Batch().put(StoredKinds.TASK_TOTALS.key(bench.layout.keys(), names().totals()), Json.write(older)));
+        String leader = bench.layout.keys().leader();
+        LeaderRecord record =
+                LeaderRecords.JSON.read(bench.store.get(leader).orElseThrow().value());
+        bench.store.commit(new Batch().put(leader, LeaderRecords.JSON.write(record.with(StoreFormat.parse("tasks")))));
         assertThat(ShownFailures.of(totals())).isEmpty();
         bench.now = bench.now.plusSeconds(1);
         bench.restart(Reason.DOWN);

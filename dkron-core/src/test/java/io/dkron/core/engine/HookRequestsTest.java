@@ -7,11 +7,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Trigger;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.hook.HookDelivery;
 import io.dkron.core.hook.HookDelivery.Result;
 import io.dkron.core.hook.HookLog;
-import io.dkron.core.job.JobFeatures;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
@@ -194,14 +192,6 @@ class HookRequestsTest {
         bench.restart(MissedFirings.Reason.NO_LEADER);
         assertThat(deliver("body-0a", "1")).isInstanceOf(Outcome.Repeated.class);
         assertThat(bench.executions("deploy")).hasSize(3);
-    }
-
-    @Test
-    void p26EachOptionNeedsItsFeature() {
-        assertThat(JobFeatures.of(parse(tokenHook("")).definition())).doesNotContain(Feature.HOOK_OPTIONS);
-        for (String option : List.of(",'dedupe':'0s'", ",'accept_skipped':true", ",'when':{'header:A':'b'}")) {
-            assertThat(JobFeatures.of(parse(tokenHook(option)).definition())).contains(Feature.HOOK_OPTIONS);
-        }
     }
 
     @Test

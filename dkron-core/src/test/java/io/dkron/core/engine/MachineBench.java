@@ -44,7 +44,7 @@ class MachineBench {
                 node.startsWith("pod") ? Map.of("role", "web", Member.REPLACEABLE_TAG, "true") : Map.of("role", "web");
         Map<String, String> all = new TreeMap<>(tags);
         all.putAll(furtherTags);
-        members.put(node, bench.member(node, all).withTasks(true).in(status));
+        members.put(node, bench.member(node, all).in(status));
         bench.members(members.values().toArray(Member[]::new));
     }
 

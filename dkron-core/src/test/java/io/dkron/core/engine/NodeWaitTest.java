@@ -7,7 +7,6 @@ import io.dkron.core.engine.Event.Handover.Result;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunOrder;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.job.Concurrency;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.Misfire;
@@ -262,48 +261,9 @@ class NodeWaitTest {
                 .containsExactly(ExecutionState.FAILED, ExecutionState.FAILED, ExecutionState.FAILED);
     }
 
-    /** Its node died, and gossip shows that only after the order was made. */
-    private void orderedInVain(int seconds) {
-        node2(MemberStatus.ALIVE);
-        bench.save(onNode2());
-        bench.loseDispatches = true;
-        bench.passInSeconds(100);
-        node2(MemberStatus.FAILED);
-        for (int i = 0; i < seconds; i++) {
-            bench.handed(lastSent(), Result.NOT_SENT);
-            bench.passInSeconds(1);
-        }
-    }
-
     private Effect.Dispatch lastSent() {
         List<Effect.Dispatch> sent = bench.all(Effect.Dispatch.class);
         return sent.get(sent.size() - 1);
-    }
-
-    @Test
-    void anOrderThatDidNotReachANodeThatDiedJustBeforeIsOfferedUntilItIsBack() {
-        bench.withServerThatLacks(Feature.RUN_LIFECYCLE);
-        orderedInVain(40);
-        bench.journal = "j2";
-        node2(MemberStatus.ALIVE);
-        bench.handed(lastSent(), Result.OTHER_JOURNAL);
-        long term = lastSent().fence().term();
-        bench.step(new Event.AgentListed(bench.now, term, "node2", Long.MAX_VALUE, List.of("j2", "j1"), List.of()));
-        assertThat(runs()).extracting(Execution::state).containsExactly(ExecutionState.RUNNING);
-        assertThat(lastSent().orders()).singleElement().satisfies(o -> {
-            assertThat(o.key()).isEqualTo(runs().get(0).key());
-            assertThat(o.journal()).isEqualTo("j2");
-        });
-    }
-
-    @Test
-    void andItHasFailedNotLostWhenItsNodeStaysAway() {
-        bench.withServerThatLacks(Feature.RUN_LIFECYCLE);
-        orderedInVain(58);
-        assertThat(runs()).extracting(Execution::state).containsExactly(ExecutionState.RUNNING);
-        bench.handed(lastSent(), Result.NOT_SENT);
-        assertThat(runs()).extracting(Execution::state).containsExactly(ExecutionState.FAILED);
-        assertThat(text(runs().get(0))).startsWith("node node2 could not be reached");
     }
 
     @Test

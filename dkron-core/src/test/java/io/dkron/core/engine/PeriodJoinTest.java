@@ -9,8 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.PeriodJoin;
 import io.dkron.core.chain.StepReason;
-import io.dkron.core.feature.Feature;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobName;
 import java.time.Duration;
@@ -208,19 +206,6 @@ class PeriodJoinTest {
         runs.save("orders", daily(1));
         days.until(3, 9);
         assertThat(days.computed("revenue")).containsExactly("03-02", "03-03");
-    }
-
-    @Test
-    void p26RoundsBeginOnceAllServersKnowThem() {
-        bench.withServerThatLacks(Feature.PIPELINE_PERIODS);
-        withoutPeriod(daily(2), daily(3));
-        days.until(3, 2);
-        assertThat(chains.featuresInUse()).doesNotContain(Feature.PIPELINE_PERIODS);
-        bench.supported = FeatureSet.SUPPORTED;
-        runs.restart();
-        days.failing.add("orders 03-04");
-        days.until(5, 9);
-        assertThat(days.computed("revenue")).containsExactly("03-02", "03-03", "03-05");
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.dkron.core.engine;
 import static io.dkron.core.engine.QueueBench.using;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.Execution;
@@ -17,7 +16,6 @@ import io.dkron.core.queue.QueuedRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -220,25 +218,6 @@ class PoolTest {
         queue.finish("heavy");
 
         assertThat(queue.running()).containsExactly("elsewhere", "light");
-    }
-
-    @Test
-    void p26AWaitForANodeIsRecordedAsAUseOfTheQueue() {
-        Bench plain = Bench.led();
-        plain.members(plain.member("node1", Map.of(Member.SLOTS_TAG, "1")));
-        plain.save(Bench.manual("a"));
-        plain.run("a");
-        assertThat(featuresOf(plain)).doesNotContain("queues");
-
-        new QueueBench(plain).enqueue("a");
-
-        assertThat(featuresOf(plain)).contains("queues");
-    }
-
-    private static Set<String> featuresOf(Bench bench) {
-        byte[] stored =
-                bench.store.get(bench.layout.keys().leader()).orElseThrow().value();
-        return LeaderRecords.JSON.read(stored).features().names();
     }
 
     @Test

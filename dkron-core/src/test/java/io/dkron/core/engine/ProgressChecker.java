@@ -162,7 +162,6 @@ final class ProgressChecker implements Checker {
         return WorkerTarget.of(job).isEmpty()
                 && JobGenerator.hasCount(job)
                 && cluster.agents.stream()
-                        .filter(agent -> agent.runsTasks() || run.input().task().isEmpty())
                         .map(agent -> agent.node)
                         .filter(node -> isInReach(node) && !node.draining && !history.isCordoned(node.name))
                         .anyMatch(node -> history.group(run)

@@ -10,7 +10,6 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.Notification;
 import io.dkron.core.execution.RunInput;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.MissedFirings;
@@ -257,7 +256,6 @@ class RunOutcomeTest {
         chains.commit(1);
         bench.holdCommits = false;
         assertThat(bench.store.get(bench.layout.keys().todo())).isPresent();
-        bench.withServerThatLacks(Feature.RUN_LIFECYCLE); // or they would wait in the queue
 
         runs.restart();
         runs.worker.register("1", parts);

@@ -12,7 +12,6 @@ import io.dkron.core.execution.KubernetesJobNames;
 import io.dkron.core.execution.LocatedRuns;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
@@ -76,14 +75,12 @@ class RunTransferTest extends MachineBench {
     @Test
     void p48TheNewOwnerIsStoredAndItsOrderCanStartNothing() {
         RunOrder first = startJob(ANY, AGAIN);
-        assertThat(bench.usedFeatures().names()).doesNotContain("run-transfers");
 
         RunOrder second = replace();
 
         assertThat(second.id()).isEqualTo(first.id());
         assertThat(second.key().original()).isEqualTo(first.key());
         assertThat(second.config()).isEmpty();
-        assertThat(bench.usedFeatures().names()).contains("run-transfers");
         bench.passInSeconds(120);
         assertThat(executions()).containsExactly("pod2 running");
         report(second, ExecutionState.SUCCESS, false);
@@ -317,17 +314,6 @@ class RunTransferTest extends MachineBench {
         lose("pod1");
 
         assertThat(take().key().attempt()).isEqualTo(2);
-    }
-
-    @Test
-    void p26NoRunIsTransferredWhileAServerLacksTheFeature() {
-        startJob(ANY);
-        bench.withServerThatLacks(Feature.RUN_TRANSFERS);
-        join("pod2");
-        lose("pod1");
-
-        assertThat(bench.all(Effect.LocateRuns.class)).isEmpty();
-        assertThat(executions()).containsExactly("pod1 lost");
     }
 
     @Test

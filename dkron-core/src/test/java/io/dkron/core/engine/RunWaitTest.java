@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.RunOrder;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.JobFields;
 import java.time.Duration;
@@ -18,8 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs of every kind wait for nodes and workers that are expected back (protocol P38). */
 class RunWaitTest {
@@ -55,7 +52,6 @@ class RunWaitTest {
         assertThat(queue.running()).containsExactly("load", "deploy");
         assertThat(runs.deliveries("deploy")).containsExactly("a started");
         assertThat(runs.deliver("deploy", "a")).isInstanceOf(Outcome.Repeated.class);
-        assertThat(chains.featuresInUse()).contains(Feature.RUN_LIFECYCLE);
     }
 
     @Test
@@ -79,17 +75,6 @@ class RunWaitTest {
         runs.far(MemberStatus.LEFT);
 
         assertThat(chains.states()).isEqualTo("load=failed root=success undo=running");
-    }
-
-    @Test
-    void p26NothingWaitsInANewWayWhileAServerIsTooOld() {
-        bench.withServerThatLacks(Feature.RUN_LIFECYCLE);
-        followerAndDeliveryWhileFarIs(MemberStatus.FAILED);
-
-        assertThat(runs.states("load")).containsExactly(FAILED);
-        assertThat(runs.states("deploy")).containsExactly(FAILED);
-        assertThat(queue.runInTurn("deploy")).isInstanceOf(Outcome.NoTarget.class);
-        assertThat(chains.featuresInUse()).doesNotContain(Feature.RUN_LIFECYCLE, Feature.QUEUES);
     }
 
     @Test
@@ -204,21 +189,17 @@ class RunWaitTest {
                 .containsExactly("shop-urgent", "shop-usual", "shop-past");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void everyRunThatIsAcceptedForBusyWorkersRuns(boolean upgrading) {
-        if (upgrading) {
-            bench.withServerThatLacks(Feature.RUN_LIFECYCLE);
-        }
+    @Test
+    void everyRunThatIsAcceptedForBusyWorkersRuns() {
         runs.worker.register("1", "{'name':'mail','queue_limit':5}");
         List<Outcome> answers =
                 IntStream.range(0, 1_007).mapToObj(i -> bench.run("shop-mail")).toList();
 
         assertThat(answers)
                 .filteredOn(answer -> !answer.done())
-                .hasSize(upgrading ? 7 : 2)
+                .hasSize(2)
                 .allMatch(Outcome.QueueFull.class::isInstance);
-        assertThat(runs.work()).hasSize(upgrading ? 1_000 : 1_005);
+        assertThat(runs.work()).hasSize(1_005);
     }
 
     @Test

@@ -123,12 +123,7 @@ final class SimulatedAgent {
                         node.server,
                         tags,
                         status,
-                        ids.getFirst())
-                .withTasks(runsTasks());
-    }
-
-    boolean runsTasks() {
-        return !node.name.equals("server1");
+                        ids.getFirst());
     }
 
     /** The machine is lost with its journal and all that ran. */
@@ -222,8 +217,7 @@ final class SimulatedAgent {
                 return new Handover(order.key(), Handover.Result.ACCEPTED, "");
             }
             cluster.history.processStarted(order.key());
-            // As an older agent, it would not see the payload.
-            String payload = runsTasks() ? order.variables().payload() : "";
+            String payload = order.variables().payload();
             cluster.history.checkers.forEach(checker -> checker.processStarted(order.key(), payload));
             Duration takes = simulation.oneIn(3) ? simulation.millis(1, 200) : simulation.millis(200, 8000);
             if (cluster.network.faulty && simulation.oneIn(40)) {

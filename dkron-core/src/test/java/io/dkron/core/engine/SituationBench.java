@@ -100,9 +100,8 @@ public final class SituationBench {
 
     public void far(MemberStatus status) {
         bench.members(
-                bench.member("node1").withTasks(true),
+                bench.member("node1"),
                 bench.member("far", Map.of(Member.SLOTS_TAG, "1"))
-                        .withTasks(true)
                         .in(status));
     }
 

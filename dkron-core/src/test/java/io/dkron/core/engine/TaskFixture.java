@@ -29,7 +29,7 @@ class TaskFixture {
 
     TaskFixture(Bench bench) {
         this.bench = bench;
-        bench.members(bench.member("node1").withTasks(true));
+        bench.members(bench.member("node1"));
         save("'tasks':{'parallel':2}");
     }
 

@@ -91,19 +91,6 @@ class TaskOrderTest extends TaskFixture {
     }
 
     @Test
-    void underHoldFeaturesASuccessorTakesNoTurnThatAnOlderLeaderWouldNotPassOn() {
-        add("'key':'a'");
-        bench.holdFeatures("node1");
-        var used = bench.usedFeatures();
-        ask(adding(true, "'key':'a'" + P));
-        bench.passInSeconds(1);
-        add("'key':'later'" + P);
-
-        assertThat(running()).containsExactly("a", "later");
-        assertThat(bench.usedFeatures()).isEqualTo(used);
-    }
-
-    @Test
     void heldTasksBlockNoNewOneAndKeepTheirOrderWithTheRetryFirst() {
         save("'tasks':{},'retries':1,'retry_delay':'30s'");
         add("'key':'retrying'" + P, "'key':'b'" + P, "'key':'c'" + P);

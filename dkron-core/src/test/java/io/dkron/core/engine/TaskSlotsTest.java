@@ -26,7 +26,7 @@ class TaskSlotsTest {
     private String shared(String resource, int need) {
         Map<String, String> tags =
                 resource.equals("node") ? Map.of("n", "node1", Member.SLOTS_TAG, "2") : Map.of("n", "node1");
-        bench.members(bench.member("node1", tags).withTasks(true));
+        bench.members(bench.member("node1", tags));
         runs.queue.pool("db", 2);
         return resource.equals("node") ? "'weight':" + need : "'pools':{'db':" + need + "}";
     }

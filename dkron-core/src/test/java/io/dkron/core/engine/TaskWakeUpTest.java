@@ -80,13 +80,6 @@ class TaskWakeUpTest extends MachineBench {
     }
 
     @Test
-    void aNodeThatWasUpgradedToRunTasks() {
-        bench.members(bench.member("node1"));
-        runs.save("job", TASKS);
-        assertWaitsFor(() -> bench.members(bench.member("node1").withTasks(true)));
-    }
-
-    @Test
     void aHigherParallel() {
         runs.save("job", ANY, "'tasks':{'parallel':1}");
         changeTasks(TaskFixture.adding(false, "'key':'first'"));
@@ -103,7 +96,7 @@ class TaskWakeUpTest extends MachineBench {
     }
 
     private Member withSlots(String slots) {
-        return bench.member("node1", Map.of(Member.SLOTS_TAG, slots)).withTasks(true);
+        return bench.member("node1", Map.of(Member.SLOTS_TAG, slots));
     }
 
     private void holdPool() {

@@ -18,7 +18,6 @@ import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.execution.RunVariables;
 import io.dkron.core.execution.Trigger;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobJson;
@@ -149,16 +148,13 @@ class TasksTest extends TaskFixture {
     }
 
     @Test
-    void tasksWaitWhileTheJobIsDisabledOrOnlyOlderAgentsAreThere() {
+    void tasksWaitWhileTheJobIsDisabled() {
         bench.toggle("remind");
         add("'key':'a'", "'key':'b'", "'key':'c'");
         bench.pass(Duration.ofMinutes(1));
-        bench.members(bench.member("node1"));
-        bench.toggle("remind");
-        bench.pass(Duration.ofMinutes(1));
         assertThat(running()).isEmpty();
 
-        bench.members(bench.member("node1").withTasks(true));
+bench.toggle("remind");
         bench.pass(Duration.ofSeconds(1));
         assertThat(running()).containsExactly("a", "b");
     }
@@ -277,7 +273,7 @@ class TasksTest extends TaskFixture {
                 .list("dkron/", "", 10_000)
                 .entries()
                 .forEach(entry -> records.put(entry.key().substring("dkron/".length()), entry.value()));
-        LeaderRecord source = new LeaderRecord("old", 9, "node1", "x", 3, bench.now).using(FeatureSet.SUPPORTED);
+        LeaderRecord source = new LeaderRecord("old", 9, "node1", "x", 3, bench.now);
         byte[] file = Backups.file(records, source, bench.now);
         RestorePlan plan = new RestorePlan(
                 new BackupArchive(() -> new ByteArrayInputStream(file), 0),

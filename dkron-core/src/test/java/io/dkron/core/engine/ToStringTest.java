@@ -55,12 +55,12 @@ class ToStringTest {
             id uid jobUid requestId clusterId name node key keys kind reason journal journals cause by startedBy
             address backfill chain executor host jobs version
             Acknowledgement.note Alert.text BackfillRequest.from BackfillRequest.to Claim.runs CommitLost.refused
-            Cursor.stopped Deployment.digest Deployment.methods ExecutionRead.failure FeatureSet.names Grant.scope
+            Cursor.stopped Deployment.digest Deployment.methods ExecutionRead.failure StoreFormat.text Grant.scope
             Handover.detail JobName.value LeaderRecord.nonce Log.message Member.executors Member.journalId Member.tags
             NodeLimit.tags Note.action Notification.error Notified.error Notified.remark Origin.caller Origin.client
             Origin.login Poll.cancelling Poll.running Processed.errors ReadOutput.run StepReason.code Subject.headline
             Used.token WorkerRequest.app WorkerRequest.worker Follow.after KeyQuota.holder Notified.backlog
-            FeatureHold.servers SuspensionHolds.scope NotRepeatable.execution StepReason.note
+             SuspensionHolds.scope NotRepeatable.execution StepReason.note
             StartBackfill.continues Deployment.taskMethods ShownFailures.origin
             """.split("\\s+"));
 

@@ -929,23 +929,6 @@ class VerdictTest {
         assertThat(pipeline.states(2)).isEqualTo(GREEN);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {BY_DAY, BY_ROUND})
-    void onlyAResumeThatTakesOverALaterRunNeedsUpgradedServers(String join) {
-        pipeline.diamond(join);
-        days.failing.addAll(List.of("left 03-02", "right 03-02"));
-        pipeline.until(2, 9);
-        Supplier<Boolean> needsUpgrade = () -> pipeline.explainer()
-                .forResume(pipeline.chains.stored.records(days.chain("extract", march(2, 2))))
-                .reflectsLaterRuns();
-        assertThat(needsUpgrade.get()).isFalse();
-
-        days.failing.add("right 03-02");
-        pipeline.rerun("extract", 2, false);
-
-        assertThat(needsUpgrade.get()).isTrue();
-    }
-
     @Test
     void aContinuedBackfillLeavesOutOnlyWhatWasDoneSinceItBegan() {
         days.runs.save("extract", daily(2));

@@ -100,9 +100,8 @@ final class WaitBench {
 
     private void far(MemberStatus status, boolean oneSlot) {
         bench.members(
-                bench.member("node1").withTasks(true),
+                bench.member("node1"),
                 bench.member("far", oneSlot ? Map.of(Member.SLOTS_TAG, "1") : Map.of())
-                        .withTasks(true)
                         .in(status));
     }
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dkron.core.execution.WorkerClaim;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.json.Json;
@@ -104,18 +103,6 @@ class WorkerRefillTest {
         waiting(5, 2);
 
         assertThat(granted(refill(firstToken(), 5))).hasSize(2);
-    }
-
-    @Test
-    void thereIsNoTokenWhileAServerLacksTheFeature() {
-        waiting(1, 10);
-        String token = firstToken();
-
-        bench.withServerThatLacks(Feature.WORKER_REFILLS);
-
-        Map<String, Object> response = refill(token, 1);
-        assertThat(granted(response)).isEmpty();
-        assertThat(response).containsEntry("next_token", "");
     }
 
     @Test

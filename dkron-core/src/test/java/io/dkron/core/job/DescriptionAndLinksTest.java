@@ -3,7 +3,6 @@ package io.dkron.core.job;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.dkron.core.feature.Feature;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.InvalidInputException;
@@ -20,14 +19,12 @@ class DescriptionAndLinksTest {
     private static final String URL = "https://wiki.example/backup";
 
     @Test
-    void emptyOnesAreOmittedAndNeedNoFeature() {
+    void emptyOnesAreOmitted() {
         JobDefinition job = parse(Map.of("description", "", "links", List.of()));
         for (Profile profile : Profile.values()) {
             byte[] json = JobJson.write(new Job(job, JobState.created("u", Instant.EPOCH)), List.of(), profile);
             assertThat(Json.readObject(json)).doesNotContainKeys("description", "links");
         }
-        assertThat(JobFeatures.of(job)).isEmpty();
-        assertThat(JobFeatures.of(parse(Map.of("description", "x")))).containsExactly(Feature.JOB_DESCRIPTIONS);
     }
 
     @Test

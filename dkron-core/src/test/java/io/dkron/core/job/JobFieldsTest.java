@@ -107,15 +107,11 @@ class JobFieldsTest {
     }
 
     @Test
-    void aFieldThatOlderServersDoNotKnowNeedsAFeatureAndIsOmittedUnlessSet() {
+    void aFieldThatTheOriginalLacksIsOmittedUnlessSet() {
         List<JobField<?>> all = JobFields.all();
         for (JobField<?> field : all.subList(all.indexOf(JobFields.EXPECT) + 1, all.size())) {
-            assertThat(field.feature()).as("needs(...) of %s", field).isPresent();
-            assertThat(JobFeatures.of(withExampleOf(field).definition()))
-                    .contains(field.feature().orElseThrow());
             assertThat(field.isOmittedByDefault()).as("%s is omitted", field).isTrue();
         }
-        assertThat(JobFeatures.of(withExampleOf(JobFields.EXPECT).definition())).isEmpty();
         assertThat(all.indexOf(JobFields.EXPECT)).as("new rows go at the end").isEqualTo(33);
     }
 

@@ -1,12 +1,9 @@
 package io.dkron.core.job;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dkron.core.feature.Feature;
 import io.dkron.core.json.Profile;
 import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,17 +14,6 @@ class LogFileModeTest {
                         json.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
                         JobJson.Reading.of(Profile.V4, name -> false))
                 .definition();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"'0640'", "'600'", "644"})
-    void aModeNeedsItsFeature(String mode) {
-        assertThat(JobFeatures.of(job(mode))).containsExactly(Feature.FILE_MODES);
-    }
-
-    @Test
-    void theDefaultNeedsNoFeature() {
-        assertThat(JobFeatures.of(job("''"))).isEmpty();
     }
 
     @ParameterizedTest

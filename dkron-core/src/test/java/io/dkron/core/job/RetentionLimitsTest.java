@@ -23,11 +23,6 @@ class RetentionLimitsTest {
         assertThat(keep("{'age':'87600h'}").age()).contains(Duration.ofDays(3_650));
     }
 
-    @Test
-    void anEmptyObjectNeedsNoFeature() {
-        assertThat(JobFeatures.of(job("{'runs':null,'age':''}"))).isEmpty();
-    }
-
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             {'runs':0}         | keep.runs     | must be from 1 to 10000, not 0

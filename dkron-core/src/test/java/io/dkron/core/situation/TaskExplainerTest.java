@@ -124,8 +124,6 @@ class TaskExplainerTest {
         assertWaits("tasks-parallel", "tasks.parallel allows 2 at once");
         blocked = true;
         assertWaits("tasks-partition", "an earlier task of the partition has not ended");
-        nodes = Nodes.UNSUPPORTED;
-        assertWaits("tasks-nodes", "none of its available nodes supports tasks");
         nodes = Nodes.NONE;
         assertWaits("tasks-nodes", "no node can take the job");
         totals = totals.withBulk(Optional.of(new TaskTotals.Bulk(BulkChange.RETRY_HELD, NOW)));

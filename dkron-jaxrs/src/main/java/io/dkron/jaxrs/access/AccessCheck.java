@@ -2,16 +2,13 @@ package io.dkron.jaxrs.access;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.job.JobName;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.problem.ApiProblem;
-import io.dkron.jaxrs.problem.FeatureCheck;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.access.Authentication;
 import io.dkron.server.access.Identification;
-import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.model.CatalogJob;
 import io.dkron.server.service.model.NotLoadedException;
@@ -26,7 +23,6 @@ import jakarta.ws.rs.ext.Provider;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -41,9 +37,6 @@ public class AccessCheck implements ContainerRequestFilter {
 
     @Inject
     private JobService jobs;
-
-    @Inject
-    private ClusterService cluster;
 
     @Inject
     private AccessService access;
@@ -98,10 +91,6 @@ public class AccessCheck implements ContainerRequestFilter {
         }
         if (!caller.may(needed)) {
             throw forbidden(caller, needed, "");
-        }
-        if (needed.covers(Role.RUN) && caller.hasNodeLimit()) {
-            // Limits from the settings were never checked, and an older leader would answer a misleading 403.
-            FeatureCheck.requireSupport(cluster, Set.of(Feature.NODE_LIMITS));
         }
         if (job != null && !job.isEmpty() && !caller.mayAlways(needed)) {
             check(caller, needed, job);

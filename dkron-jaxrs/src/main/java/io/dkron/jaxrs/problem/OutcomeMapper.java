@@ -145,7 +145,7 @@ public final class OutcomeMapper {
     private static String forbidden(Call call, Outcome.Forbidden refusal) {
         String needs = "This needs the role " + refusal.needed().text();
         if (call.method().equals("DELETE") && call.query().flag("cascade")) {
-            // An older leader names a dependent even if the caller may not see it.
+            // The refusal may be about a dependent that the caller may not see.
             return needs + " for the job and all its dependents, including those that you may not see.";
         }
         boolean saves = refusal.needed() == Role.EDIT

@@ -11,11 +11,13 @@ import java.net.URLEncoder;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.CopyOption;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -86,9 +88,18 @@ final class BackupFolder {
      * Creates a missing folder, and checks that a folder that was used before is still on its disk. Without that check,
      * backups would go to the disk below after an unmount.
      *
-     * @param lastUsed a file on another disk, in which the folder's path and mount point are remembered
+     * @param lastUsed a file on another disk, in which the folder's path and mount point are remembered; empty for the
+     *     folder in the data directory
      */
-    void prepare(Path lastUsed) throws IOException {
+    void prepare(Optional<Path> lastUsed) throws IOException {
+        if (lastUsed.isPresent()) {
+            prepareOnItsDisk(lastUsed.get());
+        } else {
+            create();
+        }
+    }
+
+    private void prepareOnItsDisk(Path lastUsed) throws IOException {
         String heading = folder + "\n";
         String remembered =
                 Files.exists(lastUsed) ? new String(Files.readAllBytes(lastUsed), StandardCharsets.UTF_8) : "";
@@ -123,8 +134,18 @@ final class BackupFolder {
      * @throws BackupException if the content is not a complete backup
      */
     Path write(Instant time, Content content) throws IOException {
-        Path partial = file(time, PARTIAL);
-        Path complete = file(time, COMPLETE);
+        return write(file(time, PARTIAL), file(time, COMPLETE), time, content);
+    }
+
+    /** As {@link #write}, under a name that rotation ignores. It replaces the file of an earlier attempt. */
+    Path writePermanent(String label, Instant now, Content content) throws IOException {
+        Path partial = folder.resolve(prefix + label + PARTIAL);
+        Files.deleteIfExists(partial);
+        return write(partial, folder.resolve(prefix + label + COMPLETE), now, content, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private Path write(Path partial, Path complete, Instant time, Content content, CopyOption... move)
+            throws IOException {
         PrivateFiles.create(partial);
         try {
             try (OutputStream out = Channels.newOutputStream(open(partial))) {
@@ -135,7 +156,7 @@ final class BackupFolder {
                 written.force(true);
             }
             BackupReader.verify(Files.newInputStream(partial));
-            Files.move(partial, complete);
+            Files.move(partial, complete, move);
             forceNames();
             return complete;
         } finally {

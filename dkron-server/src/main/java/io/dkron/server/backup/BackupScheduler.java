@@ -87,13 +87,19 @@ public final class BackupScheduler implements Runnable {
         Path data = settings.path(Setting.DATA_DIR).orElseThrow();
         Config config = new Config(
                 BackupRules.folder(settings).toAbsolutePath(),
-                settings.path(Setting.BACKUP_DIR).map(chosen -> data.resolve("backup-dir")),
+                lastUsed(settings),
                 new BackupDisk.Local(data),
                 SelfMember.name(settings),
                 BackupRules.schedule(settings, ZoneId.systemDefault()),
                 keep);
         return Optional.of(new BackupScheduler(
                 config, new Source(leader, restored, backups::requireReady, backups::write), InstantSource.system()));
+    }
+
+    /** See {@link Config#lastUsed}. */
+    static Optional<Path> lastUsed(Settings settings) {
+        Path data = settings.path(Setting.DATA_DIR).orElseThrow();
+        return settings.path(Setting.BACKUP_DIR).map(chosen -> data.resolve("backup-dir"));
     }
 
     public BackupStatus status() {
@@ -181,11 +187,7 @@ public final class BackupScheduler implements Runnable {
             return;
         }
         delay = WRITING;
-        if (config.lastUsed().isPresent()) {
-            folder.prepare(config.lastUsed().get());
-        } else {
-            folder.create();
-        }
+        folder.prepare(config.lastUsed());
         Path file = folder.write(now, source.content());
         LOG.log(Level.INFO, "backup written file={0}", file);
         succeeded(now);
@@ -216,7 +218,7 @@ public final class BackupScheduler implements Runnable {
         return after.isBefore(afterRestore) && afterRestore.isBefore(scheduled) ? afterRestore : scheduled;
     }
 
-    private static String reason(Exception e) {
+    static String reason(Exception e) {
         if (e instanceof AccessDeniedException) {
             return "permission denied";
         }

@@ -9,22 +9,19 @@ import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.backup.RestorePlan;
 import io.dkron.core.backup.RestoreSummary;
 import io.dkron.core.backup.StoreRestorer;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.engine.Outcome;
-import io.dkron.core.feature.Feature;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.secret.Secret;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
 import io.dkron.server.leader.StoreWriter;
 import io.dkron.server.leader.Takeovers;
-import io.dkron.server.service.route.FeatureGate;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -57,7 +54,6 @@ public final class LocalRestoreTarget implements RestoreTarget {
             Store store,
             StoreWriter writer,
             Takeovers takeovers,
-            FeatureGate features,
             Supplier<Set<String>> keyIds,
             VerifiedAccess.Source access,
             BooleanSupplier mayHaveLogin,
@@ -99,7 +95,12 @@ public final class LocalRestoreTarget implements RestoreTarget {
         try {
             requireAccess(options);
             BackupArchive archive = new BackupArchive(file, parts.jobsHeap() / 2);
-            requireFeatures(archive.info().features().plus(options.features()));
+            if (archive.info().format().version() > StoreFormat.VERSION) {
+                throw new BackupException(
+                        Reason.NEEDS_UPGRADE,
+                        "the backup is from Dkron " + archive.info().version()
+                                + ", which has a later format; upgrade the servers");
+            }
             RestorePlan plan =
                     new RestorePlan(archive, parts.keyspace(), parts.store().limits(), parts.jobsHeap());
             new StoreRestorer(parts.store(), plan, options, parts.clock()).check();
@@ -129,21 +130,6 @@ public final class LocalRestoreTarget implements RestoreTarget {
                 .isPresent()) {
             throw new BackupException(Reason.ACCESS_REVOKED, Outcome.AccessRevoked.DETAIL);
         }
-    }
-
-    void requireFeatures(FeatureSet used) {
-        if (!FeatureSet.SUPPORTED.containsAll(used)) {
-            throw new BackupException(
-                    Reason.NEEDS_UPGRADE,
-                    "the backup uses features that this version lacks: "
-                            + used.minus(FeatureSet.SUPPORTED).text() + "; upgrade the servers");
-        }
-        List<Feature> known = Arrays.stream(Feature.values())
-                .filter(feature -> used.names().contains(feature.text()))
-                .toList();
-        parts.features().refusal(known).ifPresent(why -> {
-            throw new BackupException(Reason.NEEDS_UPGRADE, why.reason());
-        });
     }
 
     /** Any server may lead later, so all of them need the keys. */

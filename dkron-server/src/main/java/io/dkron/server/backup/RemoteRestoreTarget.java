@@ -11,7 +11,6 @@ import io.dkron.core.backup.BackupException.Reason;
 import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.backup.RestoreSummary;
 import io.grpc.Channel;
-import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import java.io.IOException;
@@ -40,10 +39,6 @@ public record RemoteRestoreTarget(String name, Channel channel) implements Resto
                     .describe(RestoreDescribeRequest.getDefaultInstance());
             return Optional.of(new Description(response.getElected(), Set.copyOf(response.getKeyIdsList())));
         } catch (StatusException e) {
-            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                throw new BackupException(
-                        Reason.NEEDS_UPGRADE, "the server " + name + " cannot restore backups: upgrade it", e);
-            }
             LOG.log(Level.DEBUG, "server not asked about a restore node=" + name, e);
             return Optional.empty();
         }

@@ -42,7 +42,6 @@ public final class RestoreService {
     public RestoreSummary restore(InputStream upload, long maxBytes, RestoreOptions options) throws IOException {
         try (UploadedBackup file = local.newUpload()) {
             receive(upload, maxBytes, file);
-            local.requireFeatures(options.features()); // an older leader would ignore the options that need them
             RestoreSummary summary = await(ELECTION_TIMEOUT, this::elected)
                     .orElseThrow(() -> new BackupException(Reason.NO_LEADER, "no leader is elected"))
                     .restore(file, options);

@@ -271,7 +271,7 @@ public final class StepwiseRestore implements Iterator<List<Item>> {
             case Outcome.Unavailable unavailable ->
                 "the store did not confirm it; it may or may not be stored: " + unavailable.reason();
             case Outcome.CapacityExceeded exceeded -> exceeded.reason();
-            case Outcome.NeedsUpgrade _ -> "a server that joined meanwhile is too old for it";
+            case Outcome.NeedsUpgrade _ -> "the leader is too old for it";
             case Outcome.Paused _ -> "new job submissions are paused";
             case Outcome.Forbidden forbidden ->
                 "refused: it needs the role " + forbidden.needed().text()

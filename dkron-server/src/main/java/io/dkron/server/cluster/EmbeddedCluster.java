@@ -65,8 +65,7 @@ public final class EmbeddedCluster extends GossipedCluster {
         super(parts.contact());
         election = new RaftElection(this::group);
         Encryption encryption = parts.contact().gossip().encryption();
-        FeatureRule rule =
-                new FeatureRule(parts.leaderKey(), election::store, raftId -> group().peer(raftId), System::nanoTime);
+        FormatRule rule = new FormatRule(parts.leaderKey(), election::store, raftId -> group().peer(raftId));
         group = new RaftGroup(new RaftGroup.Parts(
                 parts.raft(),
                 peers(),

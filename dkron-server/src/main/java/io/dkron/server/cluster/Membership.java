@@ -1,20 +1,16 @@
 package io.dkron.server.cluster;
 
 import io.dkron.agent.gossip.Peer;
-import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.Member;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.executor.ContainerKeys;
-import io.dkron.core.feature.Feature;
-import io.dkron.core.feature.FeatureHold;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.KubernetesConfig;
 import io.dkron.raft.RaftOperations;
 import io.dkron.server.leader.OwnAgent;
 import io.dkron.server.leader.StoreWriter;
 import io.dkron.server.service.cluster.ClusterService;
-import io.dkron.server.service.cluster.FeatureStatus;
 import io.dkron.server.service.cluster.Installed;
 import io.dkron.server.service.model.ReadModel;
 import java.time.Duration;
@@ -40,7 +36,6 @@ public final class Membership implements ClusterService.View {
     private final StoreWriter writer;
     private final Supplier<Map<String, Duration>> clocks;
     private final ExecutorService workers;
-    private final FeatureSupportCache support;
 
     /** @param clocks how far the clocks of other servers are ahead, by name */
     public Membership(
@@ -56,12 +51,6 @@ public final class Membership implements ClusterService.View {
         this.writer = writer;
         this.clocks = clocks;
         this.workers = workers;
-        support = new FeatureSupportCache(
-                () -> new FeatureSupportCache.View(
-                        cluster.peers().all(),
-                        cluster.raft().map(RaftOperations::serverIds).orElse(List.of())),
-                feature -> FeatureSupport.serversWithout(
-                        feature.text(), cluster.peers().all(), raftServers()));
     }
 
     @Override
@@ -77,12 +66,7 @@ public final class Membership implements ClusterService.View {
     /** The members as the engine needs them, see {@link Peer#outlook}. */
     @Override
     public List<Member> outlook() {
-        return FeatureSupport.outlook(cluster.peers().all(), usedFeatures());
-    }
-
-    /** The features that the leader may begin to use by itself. */
-    public FeatureSet supportedByAll() {
-        return FeatureSupport.supportedByAll(cluster.peers().all());
+        return cluster.peers().all().stream().map(Peer::outlook).toList();
     }
 
     /** {@inheritDoc} This node counts as leader only while its engine is in step with the store. */
@@ -145,32 +129,15 @@ public final class Membership implements ClusterService.View {
     }
 
     @Override
-    public List<String> serversWithout(Feature feature) {
-        return support.serversWithout(feature);
-    }
-
-    @Override
-    public List<FeatureStatus> features() {
-        return FeatureSupport.list(usedFeatures(), cluster.peers().all(), raftServers());
-    }
-
-    @Override
-    public FeatureHold hold() {
-        return FeatureSupport.hold(cluster.peers().all());
-    }
-
-    @Override
-    public Optional<String> whyHeld(Feature feature) {
-        // Until this server has read the store, only the engine can tell a first use.
-        return model.leader().flatMap(record -> hold().refusal(List.of(feature), record.features()));
-    }
-
-    private FeatureSet usedFeatures() {
-        return model.leader().map(LeaderRecord::features).orElse(FeatureSet.NONE);
-    }
-
-    private List<RaftOperations.Server> raftServers() {
-        return raft().map(group -> group.status().servers()).orElse(List.of());
+    public ClusterService.Format format() {
+        return new ClusterService.Format(
+                model.leader().map(record -> record.format().data()).orElse(0),
+                cluster.peers().all().stream()
+                        .filter(peer ->
+                                peer.member().server() && peer.expectedBack() && peer.format() < StoreFormat.VERSION)
+                        .map(peer -> peer.member().name())
+                        .sorted()
+                        .toList());
     }
 
     @Override

@@ -268,7 +268,7 @@ public final class EngineLoop implements Runnable {
         reload(failure, false);
         if (members != null) {
             Event.Members known = members;
-            tell(now -> new Event.Members(now, known.members(), known.supported(), known.hold()));
+            tell(now -> new Event.Members(now, known.members()));
         }
     }
 

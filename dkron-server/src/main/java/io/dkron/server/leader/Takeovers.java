@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -31,6 +32,7 @@ public final class Takeovers implements StoreWriter.Taking {
     private final Layout layout;
     private final String node;
     private final InstantSource clock;
+    private final Consumer<LeaderRecord> beforeMigration;
     private final RateLimitedLog successes = new RateLimitedLog(System::nanoTime);
     private final Election election;
     private final Supplier<Optional<String>> cluster;
@@ -48,6 +50,7 @@ public final class Takeovers implements StoreWriter.Taking {
      * @param cluster id of the cluster that the servers agreed on; empty if only the store knows it
      * @param jobs the jobs in memory; a server that lacks the memory for them does not lead
      * @param agent the highest fence that this node's agent has seen
+     * @param beforeMigration see {@link MigrationGate}
      */
     public Takeovers(
             Store store,
@@ -57,7 +60,8 @@ public final class Takeovers implements StoreWriter.Taking {
             Supplier<Optional<String>> cluster,
             Supplier<Optional<Fence>> agent,
             ReadModel jobs,
-            InstantSource clock) {
+            InstantSource clock,
+            Consumer<LeaderRecord> beforeMigration) {
         this.store = store;
         this.election = election;
         this.layout = layout;
@@ -66,6 +70,7 @@ public final class Takeovers implements StoreWriter.Taking {
         this.agent = agent;
         this.jobs = jobs;
         this.clock = clock;
+        this.beforeMigration = beforeMigration;
     }
 
     /** Another node led, or none could, while this node ran. This is recorded as the reason if firings were missed. */
@@ -115,8 +120,8 @@ public final class Takeovers implements StoreWriter.Taking {
             throw new StoreException(why);
         });
         Claim claim = claim();
-        Takeover.Result result =
-                TakeoverAttempt.run(store, layout, accepted ? claim.accept() : claim, election::nonce, clock.instant());
+        Takeover.Result result = TakeoverAttempt.run(
+                store, layout, accepted ? claim.accept() : claim, election::nonce, clock.instant(), beforeMigration);
         return switch (result) {
             case Takeover.Result.Taken taken -> {
                 led = true;

@@ -5,7 +5,6 @@ import io.dkron.agent.gossip.Peers;
 import io.dkron.agent.log.RateLimitedLog;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
@@ -164,9 +163,9 @@ public final class LeaseElection implements Election {
 
     @Override
     public boolean handOver(Duration atMost) {
-        FeatureSet used = featuresInUse();
+        int needed = storeFormat();
         boolean another = parts.peers().all().stream()
-                .filter(peer -> peer.features().containsAll(used))
+                .filter(peer -> peer.format() >= needed)
                 .map(Peer::member)
                 .anyMatch(m -> m.server()
                         && m.alive()
@@ -184,8 +183,8 @@ public final class LeaseElection implements Election {
         return true;
     }
 
-    private synchronized FeatureSet featuresInUse() {
-        return watch.record().map(LeaderRecord::features).orElse(FeatureSet.NONE);
+    private synchronized int storeFormat() {
+        return watch.record().map(record -> record.format().version()).orElse(0);
     }
 
     @Override

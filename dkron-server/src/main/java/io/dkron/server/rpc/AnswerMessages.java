@@ -26,7 +26,6 @@ import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
-import io.dkron.core.problem.Problem;
 import io.dkron.core.queue.DropReason;
 import java.time.Instant;
 import java.util.List;
@@ -34,7 +33,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Converts the leader's outcomes to messages and back. Outcomes that older servers know keep their own messages; all
+ * Converts the leader's outcomes to messages and back. Outcomes that release 1.0.0 knows keep their own messages; all
  * others are {@link GenericOutcomes}. Bad messages throw IllegalArgumentException.
  */
 final class AnswerMessages {
@@ -42,18 +41,14 @@ final class AnswerMessages {
 
     /**
      * @param index the index of the leader's copy
-     * @param timed whether the asking server understands that a request was too late; earlier versions do not, and ask
-     *     again in vain
+     * @param timed whether the request had a deadline of its sender; a worker's has none, and is sent again
      */
     static ForwardAnswer of(Outcome outcome, long index, boolean timed) {
         Optional<GenericOutcomes.Codec<?>> generic = GenericOutcomes.codec(outcome);
-        if (generic.isPresent()) {
-            return of(generic.get().fallbackFor(outcome), index, timed).toBuilder()
-                    .setGeneric(generic.get().message(outcome))
-                    .build();
-        }
         ForwardAnswer.Builder message = ForwardAnswer.newBuilder().setIndex(index);
-        if (outcome instanceof Outcome.TooLate && timed) {
+        if (generic.isPresent()) {
+            message.setGeneric(generic.get().message(outcome));
+        } else if (outcome instanceof Outcome.TooLate && timed) {
             message.setTooLate(true);
         } else if (outcome instanceof Outcome.NoLeader || outcome instanceof Outcome.TooLate) {
             message.setNotLeader(ForwardNotLeader.getDefaultInstance());
@@ -121,10 +116,7 @@ final class AnswerMessages {
                         .addAllProblems(o.problems().stream()
                                 .map(RequestMessages::problem)
                                 .toList()));
-            case Outcome.CapacityExceeded o ->
-                message.setNoRoom(o.reason())
-                        .setInvalid(ForwardProblems.newBuilder()
-                                .addProblems(RequestMessages.problem(new Problem("", o.reason()))));
+            case Outcome.CapacityExceeded o -> message.setNoRoom(o.reason());
             case Outcome.JobNotFound o -> message.setJobNotFound(o.job().value());
             case Outcome.ExecutionNotFound o ->
                 message.setExecutionNotFound(o.job().value());
@@ -165,9 +157,8 @@ final class AnswerMessages {
     }
 
     private static Outcome read(ForwardAnswer m) {
-        Optional<Outcome> generic = m.hasGeneric() ? GenericOutcomes.read(m.getGeneric()) : Optional.empty();
-        if (generic.isPresent()) {
-            return generic.get();
+        if (m.hasGeneric()) {
+            return GenericOutcomes.read(m.getGeneric());
         }
         if (m.hasNoRoom()) {
             return new Outcome.CapacityExceeded(m.getNoRoom());

@@ -69,7 +69,7 @@ public final class DirectRoute implements LeaderRoute {
             case Tried.Answered answered -> answered.outcome();
             case Tried.Lost lost -> unknown(request.id(), lost.reason());
             case Tried.Unsupported _ ->
-                new Outcome.NeedsUpgrade("The leader has an older version that does not support workers.");
+                new Outcome.NeedsUpgrade("The leader has an older version that does not support this request.");
             case Tried.NotDone _ -> NO_LEADER;
         };
     }

@@ -8,6 +8,7 @@ import io.dkron.agent.rpc.proto.ForwardIndexRequest;
 import io.dkron.agent.rpc.proto.ForwardIndexResponse;
 import io.dkron.agent.rpc.proto.ForwardPart;
 import io.dkron.agent.rpc.proto.ForwardRequest;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.UnknownCommandException;
 import io.dkron.core.problem.InvalidInputException;
@@ -66,7 +67,7 @@ final class ForwardClient {
             Future<?> limit = later.schedule(
                     () -> cancelUnlessSent(parts, sending, tried), sent.toMillis(), TimeUnit.MILLISECONDS);
             tried.whenComplete((ended, error) -> limit.cancel(false));
-            MessageParts.send(request, parts);
+            MessageParts.send(request.toBuilder().setFormat(StoreFormat.VERSION).build(), parts);
             parts.onCompleted();
         } catch (IllegalStateException | RejectedExecutionException e) { // the call has failed, or the node stops
             tried.complete(failed(sending, e.toString()));

@@ -8,6 +8,7 @@ import io.dkron.agent.rpc.proto.ForwardIndexResponse;
 import io.dkron.agent.rpc.proto.ForwardPart;
 import io.dkron.agent.rpc.proto.ForwardRequest;
 import io.dkron.core.access.Origin;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.problem.InvalidInputException;
@@ -18,6 +19,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
@@ -99,8 +101,14 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
             try {
                 ForwardRequest message = ForwardRequest.parseFrom(parts.whole());
                 boolean timed = message.hasLeftMillis();
+                if (message.getFormat() < StoreFormat.VERSION) {
+                    // Its sender may have dropped fields. This answer becomes a 503, so clients and workers try another
+                    // server.
+                    answered(new Outcome.NoLeader(Duration.ZERO), timed);
+                    return;
+                }
                 Request request = TimeLeft.read(message, deadlines);
-                // An older server does not say who asked it; its own requests are no changes.
+                // A server's own requests have no origin; they are no changes.
                 Request recorded = request.from(Origin.of(request.caller()));
                 engine.ask(recorded, RequestMessages.event(message, recorded))
                         .thenAccept(outcome -> answered(outcome, timed));

@@ -4,9 +4,7 @@ import com.google.protobuf.ByteString;
 import io.dkron.agent.rpc.proto.ForwardGeneric;
 import io.dkron.core.backfill.BackfillJson;
 import io.dkron.core.backfill.BackfillPlan;
-import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
-import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.hook.HookDelivery;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
@@ -18,57 +16,45 @@ import java.util.stream.Stream;
 
 /**
  * The codecs of outcomes that have no protobuf message of their own; a new one needs an entry here, unless it is a {@link io.dkron.core.engine.DescribedRefusal}. Each travels as
- * JSON, together with a fallback for servers that do not know it. Stateless.
+ * JSON. Stateless.
  */
 final class GenericOutcomes {
-    /**
-     * @param name identifies the outcome between servers, so it can never change
-     * @param fallback the closest outcome that has a protobuf message
-     */
+    /** @param name identifies the outcome between servers, so it can never change */
     record Codec<O extends Outcome>(
             String name,
             Class<O> type,
             Function<O, Map<String, Object>> writer,
-            Function<Map<String, Object>, O> reader,
-            Function<O, Outcome> fallback) {
+            Function<Map<String, Object>, O> reader) {
         ForwardGeneric message(Outcome outcome) {
             return ForwardGeneric.newBuilder()
                     .setType(name)
                     .setJson(ByteString.copyFrom(Json.write(writer.apply(type.cast(outcome)))))
                     .build();
         }
-
-        Outcome fallbackFor(Outcome outcome) {
-            return fallback.apply(type.cast(outcome));
-        }
     }
 
     private static final List<Codec<?>> SUCCESSES = List.of(
-            new Codec<>("reply", Outcome.Reply.class, Outcome.Reply::body, Outcome.Reply::new, o -> new Outcome.Done()),
+            new Codec<>("reply", Outcome.Reply.class, Outcome.Reply::body, Outcome.Reply::new),
             new Codec<>(
                     "delivered",
                     Outcome.Delivered.class,
                     o -> o.delivery().json(),
-                    in -> new Outcome.Delivered(HookDelivery.read(in)),
-                    o -> new Outcome.Done()),
+                    in -> new Outcome.Delivered(HookDelivery.read(in))),
             new Codec<>(
                     "backfill-stored",
                     Outcome.BackfillStored.class,
                     o -> Json.readObject(BackfillJson.write(o.backfill())),
-                    in -> new Outcome.BackfillStored(BackfillJson.read(Json.write(in))),
-                    o -> new Outcome.Done()),
+                    in -> new Outcome.BackfillStored(BackfillJson.read(Json.write(in)))),
             new Codec<>(
                     "backfill-planned",
                     Outcome.BackfillPlanned.class,
                     o -> o.plan().json(),
-                    in -> new Outcome.BackfillPlanned(BackfillPlan.read(in)),
-                    o -> new Outcome.Done()),
+                    in -> new Outcome.BackfillPlanned(BackfillPlan.read(in))),
             new Codec<>(
                     "run-queued",
                     Outcome.RunQueued.class,
                     o -> Map.of("job", o.job().value(), "id", o.id()),
-                    in -> new Outcome.RunQueued(new JobName(Json.text(in, "job")), Json.text(in, "id")),
-                    o -> new Outcome.Unavailable(o.id(), "the run is queued, which this server cannot show")));
+                    in -> new Outcome.RunQueued(new JobName(Json.text(in, "job")), Json.text(in, "id"))));
 
     private static final List<Codec<?>> ALL =
             Stream.concat(SUCCESSES.stream(), RefusalCodecs.all()).toList();
@@ -80,29 +66,13 @@ final class GenericOutcomes {
         return ALL.stream().filter(codec -> codec.type().isInstance(outcome)).findFirst();
     }
 
-    /** Empty for an outcome of a later version. */
-    static Optional<Outcome> read(ForwardGeneric message) {
+    /** @throws IllegalArgumentException for an unknown outcome */
+    static Outcome read(ForwardGeneric message) {
         return ALL.stream()
                 .filter(codec -> codec.name().equals(message.getType()))
                 .findFirst()
-                .map(codec ->
-                        codec.reader().apply(Json.readObject(message.getJson().toByteArray())));
-    }
-
-    /** What an outcome means as the response to this command. An older leader sends only the fallbacks. */
-    static Outcome meaning(Event.Command command, Outcome outcome) {
-        if (command instanceof Event.AcknowledgeAlert alert && outcome instanceof Outcome.NotRunning) {
-            return new Outcome.AlertNotFound(alert.job(), alert.kind().text());
-        }
-        if (command instanceof Event.ChangeRecord record && record.change().kind() == StoredKinds.CALENDARS) {
-            String kind = record.change().kind().name();
-            if (outcome instanceof Outcome.AccessRefused used) {
-                return new Outcome.RecordInUse(kind, record.change().name(), used.reason());
-            }
-            if (outcome instanceof Outcome.RevisionMismatch) {
-                return new Outcome.RecordChanged(kind, record.change().name());
-            }
-        }
-        return outcome;
+                .<Outcome>map(codec ->
+                        codec.reader().apply(Json.readObject(message.getJson().toByteArray())))
+                .orElseThrow(() -> new IllegalArgumentException("unknown kind of outcome: " + message.getType()));
     }
 }

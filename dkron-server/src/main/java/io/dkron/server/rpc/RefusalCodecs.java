@@ -25,8 +25,7 @@ final class RefusalCodecs {
                 type.getSimpleName().replaceAll("\\B[A-Z]", "-$0").toLowerCase(Locale.ROOT),
                 type,
                 RefusalCodecs::write,
-                fields -> read(type, fields),
-                refusal -> ((DescribedRefusal) refusal).describe().fallback());
+                fields -> read(type, fields));
     }
 
     private static Map<String, Object> write(Outcome refusal) {
@@ -43,12 +42,10 @@ final class RefusalCodecs {
         return fields;
     }
 
-    /** A field that an older leader does not send is empty. */
     private static <O> O read(Class<O> type, Map<String, Object> fields) {
         RecordComponent[] components = type.getRecordComponents();
         Object[] values = Stream.of(components)
-                .map(each -> value(
-                        each.getType(), fields.containsKey(each.getName()) ? Json.text(fields, each.getName()) : ""))
+                .map(each -> value(each.getType(), Json.text(fields, each.getName())))
                 .toArray();
         try {
             return type.getConstructor(

@@ -345,7 +345,7 @@ public final class RemoteRoute implements LeaderRoute {
                 return later(); // the leader was paused, and does not know how old the request is
             }
             if (!outcome.done()) {
-                return CompletableFuture.completedStage(GenericOutcomes.meaning(event.apply(Instant.EPOCH), outcome));
+                return CompletableFuture.completedStage(outcome);
             }
             if (answered.index() <= parts.applied().get()) {
                 return CompletableFuture.completedStage(outcome);

@@ -56,7 +56,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * Converts requests to the leader to messages and back. Commands that older servers know keep their own messages; all
+ * Converts requests to the leader to messages and back. Commands that release 1.0.0 knows keep their own messages; all
  * others travel in the generic one, so a new command needs nothing here. Bad messages throw IllegalArgumentException.
  */
 final class RequestMessages {

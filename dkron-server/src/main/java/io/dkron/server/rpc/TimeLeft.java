@@ -29,7 +29,7 @@ record TimeLeft(Duration left, Optional<Instant> until) {
 
     /** Adds this to a request. */
     ForwardRequest with(ForwardRequest request) {
-        if (isOver()) { // in a form that a leader of an earlier version does not do either
+        if (isOver()) { // only the answer of an earlier attempt is wanted
             return ForwardRequest.newBuilder()
                     .setId(request.getId())
                     .setClientKey(request.getClientKey())
@@ -81,7 +81,7 @@ record TimeLeft(Duration left, Optional<Instant> until) {
         }
         Instant counted = message.hasLeftMillis()
                 ? arrival.receipt().at().plusMillis(message.getLeftMillis())
-                : arrival.until(); // sent by an earlier version
+                : arrival.until(); // a worker's request
         if (!message.hasUntilMillis()) {
             return arrival.afterStall() ? Instant.EPOCH : counted;
         }

@@ -64,12 +64,10 @@ public record SituationService(
         List<PlacementService.Verdict> available = placement.explain(job).stream()
                 .filter(node -> node.exclusion().isEmpty())
                 .toList();
-        List<PlacementService.Verdict> able =
-                available.stream().filter(node -> node.member().runsTasks()).toList();
-        if (able.isEmpty()) {
-            return available.isEmpty() ? TaskSource.Nodes.NONE : TaskSource.Nodes.UNSUPPORTED;
+if (available.isEmpty()) {
+return TaskSource.Nodes.NONE;
         }
-        return able.stream().allMatch(PlacementService.Verdict::full) ? TaskSource.Nodes.FULL : TaskSource.Nodes.READY;
+        return available.stream().allMatch(PlacementService.Verdict::full) ? TaskSource.Nodes.FULL : TaskSource.Nodes.READY;
     }
 
     /** For one request. They are the same for every caller, who must be shown only those of visible jobs. */

@@ -12,12 +12,12 @@ import io.dkron.core.access.Origin;
 import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.engine.ScheduleTimetables;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.store.Batch;
@@ -37,7 +37,6 @@ import io.dkron.server.ServerParts;
 import io.dkron.server.leader.Engines;
 import io.dkron.server.lease.LeaseElection;
 import io.dkron.server.lease.Nonces;
-import io.dkron.server.service.cluster.FeatureStatus;
 import io.dkron.server.service.job.JobService;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -186,17 +185,16 @@ class SharedClusterTest {
     }
 
     @Test
-    void P26aServerThatLacksAFeatureInUseSaysSoAndLeavesTheRecordAlone() {
+    void P26aServerWithAnOlderFormatSaysSoAndLeavesTheRecordAlone() {
         LeaderRecord later = new LeaderRecord(
-                "cluster", 3, "later", LeaderRecord.NOBODY, 7, Instant.EPOCH, FeatureSet.parse("time-travel"));
+                "cluster", 3, "later", LeaderRecord.NOBODY, 7, Instant.EPOCH, StoreFormat.parse("format-99"));
         store.commit(new Batch().put(LAYOUT.keys().leader(), LeaderRecords.JSON.write(later)));
 
         Node a = node("a");
 
         await().atMost(30, TimeUnit.SECONDS)
                 .untilAsserted(() -> assertThat(a.server.cluster().readiness().reasons())
-                        .anyMatch(reason -> reason.contains("features that this server lacks: time-travel")));
-        assertThat(a.server.cluster().features()).contains(new FeatureStatus("time-travel", "", true, List.of("a")));
+                        .anyMatch(reason -> reason.contains("the store has format 99")));
         assertThat(lead()).isEqualTo(later);
     }
 

@@ -3,7 +3,7 @@ package io.dkron.server.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.cluster.LeaderRecord;
-import io.dkron.core.feature.FeatureSet;
+import io.dkron.core.cluster.StoreFormat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -163,12 +163,12 @@ class WatchTest {
     }
 
     @Test
-    void P26aServerThatLacksAFeatureInUseNeverTakesOver() {
+    void P26aServerWithAnOlderFormatNeverTakesOver() {
         gone.add("other");
-        watch.saw(Optional.of(LEAD.using(FeatureSet.parse("time-travel"))), 0);
+        watch.saw(Optional.of(LEAD.with(StoreFormat.parse("format-99"))), 0);
         assertThat(watch.over(60 * SECOND)).isEmpty();
 
-        watch.saw(Optional.of(LEAD.using(FeatureSet.SUPPORTED)), 0);
+        watch.saw(Optional.of(LEAD.with(StoreFormat.CURRENT)), 0);
         assertThat(watch.over(0)).isPresent();
     }
 }

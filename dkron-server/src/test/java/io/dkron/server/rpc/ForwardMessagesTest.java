@@ -31,7 +31,6 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.Trigger;
-import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.problem.Problem;
@@ -215,29 +214,6 @@ class ForwardMessagesTest {
 
         assertThat(calendar.getChangeCalendar().getCondition().getRevision()).isEqualTo(7);
         assertThat(secret.getChangeSecret().getReplaces()).isEqualTo("b2xk");
-    }
-
-    @Test
-    void olderServersGetTheOutcomesThatTheyKnowAndAreUnderstoodWhenTheySendThem() {
-        Event.Command calendar = EngineSamples.changeCalendar(NOW, REQUEST, "de", Optional.empty(), Condition.NONE);
-        Event.Command alert = new Event.AcknowledgeAlert(
-                NOW, REQUEST, JOB, Alert.Kind.DONE_BY, new Alert.Acknowledgement("anna", "", Optional.empty()));
-
-        assertFallback(calendar, new Outcome.RecordInUse("calendar", "de", "a, b"), new Outcome.AccessRefused("a, b"));
-        assertFallback(
-                calendar, new Outcome.RecordChanged("calendar", "de"), new Outcome.RevisionMismatch(Optional.empty()));
-        assertFallback(alert, new Outcome.AlertNotFound(JOB, Alert.Kind.DONE_BY.text()), new Outcome.NotRunning(JOB));
-    }
-
-    private static void assertFallback(Event.Command command, Outcome outcome, Outcome older) {
-        ForwardAnswer sent = AnswerMessages.of(outcome, 1, true);
-        ForwardAnswer ofLaterVersion = sent.toBuilder()
-                .setGeneric(sent.getGeneric().toBuilder().setType("later"))
-                .build();
-
-        assertThat(sent.toBuilder().clearGeneric().build()).isEqualTo(AnswerMessages.of(older, 1, true));
-        assertThat(AnswerMessages.outcome(ofLaterVersion)).contains(older);
-        assertThat(GenericOutcomes.meaning(command, older)).isEqualTo(outcome);
     }
 
     /** Their form follows from the names in their records, which released servers know. */

@@ -120,7 +120,7 @@ class OneNodeIT {
         assertThat(api.get("/v1/isleader").text()).isEqualTo("\"I am a leader\"");
         assertThat(api.get("/v1/features").text())
                 .containsPattern(
-                        "\\{\"name\":\"node-limits\",\"description\":\"limits to nodes\",\"in_use\":\\w+,\"missing_on\":\\[]}");
+                        "\\{\"name\":\"node-limits\",\"description\":\"[^\"]+\",\"in_use\":\\w+,\"missing_on\":\\[]}");
         assertThat(api.get("/v1/leader").json().path("Name").asText()).isEqualTo("node1");
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.dkron.tests.support.Command;
 import io.dkron.tests.support.Distribution;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,6 +25,15 @@ public final class ReleasedBuild {
     /** The folder with the jars of a Java worker. */
     public static Path libraries(Path logs) throws IOException, InterruptedException {
         return build("libraries", logs);
+    }
+
+    /** The folder with the package {@code dkron}. */
+    static Path pythonLibrary(Path folder) {
+        String archive = folder.resolve("python.tar").toString();
+        Command.run(
+                "git", "-C", Distribution.root().toString(), "archive", "-o", archive, PREVIOUS, "dkron-python/src");
+        Command.run("tar", "-xf", archive, "-C", folder.toString());
+        return folder.resolve("dkron-python/src");
     }
 
     private static Path build(String part, Path logs) throws IOException, InterruptedException {

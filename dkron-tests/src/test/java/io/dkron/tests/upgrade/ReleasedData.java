@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Data directories as released versions left them, and what those versions answered on them. A release that changes a
@@ -58,6 +59,18 @@ final class ReleasedData {
     static JsonNode answers(String format, String name) throws IOException {
         try (InputStream in = ReleasedData.class.getResourceAsStream(format + "/" + name + ".json")) {
             return Api.JSON.readTree(in);
+        }
+    }
+
+    /** The backups that the server with this data directory has written before a migration. */
+    static List<Path> backupBeforeMigration(Path data) throws IOException {
+        Path folder = data.resolve("backups");
+        if (Files.notExists(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(file -> file.toString().endsWith("_before-format-6.backup"))
+                    .toList();
         }
     }
 

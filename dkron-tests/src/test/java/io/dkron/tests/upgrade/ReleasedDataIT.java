@@ -47,8 +47,14 @@ class ReleasedDataIT {
 
     static List<String> formatsOfASingleServer() {
         return Distribution.longRuns()
-                ? List.of("format-1", "format-5", "format-5-features", "format-5-tasks", "format-5-rocksdb")
-                : List.of("format-5-rocksdb");
+                ? List.of(
+                        "format-1",
+                        "format-5",
+                        "format-5-features",
+                        "format-5-tasks",
+                        "format-5-rocksdb",
+                        "format-5-outcomes")
+                : List.of("format-5-outcomes");
     }
 
     @ParameterizedTest
@@ -73,7 +79,15 @@ class ReleasedDataIT {
 
     @WholeRun
     @ParameterizedTest
-    @ValueSource(strings = {"format-1", "format-5", "format-5-features", "format-5-tasks", "format-5-rocksdb"})
+    @ValueSource(
+            strings = {
+                "format-1",
+                "format-5",
+                "format-5-features",
+                "format-5-tasks",
+                "format-5-rocksdb",
+                "format-5-outcomes"
+            })
     void ofThreeServers(String format) throws IOException {
         JsonNode expected = answers(format, "cluster");
         try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty(), flags(format))) {

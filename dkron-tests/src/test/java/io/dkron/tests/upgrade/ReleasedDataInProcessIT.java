@@ -15,9 +15,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dkron.connectors.embedded.EmbeddedStore;
 import io.dkron.core.access.Account;
 import io.dkron.core.access.Caller;
+import io.dkron.core.access.Origin;
 import io.dkron.core.access.Role;
 import io.dkron.core.backfill.BackfillJson;
+import io.dkron.core.backup.BackupReader;
+import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.chain.ChainRun;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.config.Setting;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Outcome;
@@ -51,9 +55,12 @@ import io.dkron.server.service.task.TaskService;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.InProcessServer;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -105,7 +112,15 @@ class ReleasedDataInProcessIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"format-1", "format-5-features", "format-5-tasks", "format-5-rocksdb"})
+    @ValueSource(
+            strings = {
+                "format-1",
+                "format-5",
+                "format-5-features",
+                "format-5-tasks",
+                "format-5-rocksdb",
+                "format-5-outcomes"
+            })
     void ofThreeServers(String format) throws IOException {
         JsonNode expected = answers(format, "cluster");
         List<String> flags = ReleasedData.flags(format);
@@ -120,13 +135,71 @@ class ReleasedDataInProcessIT {
             start(name);
         }
         running.forEach(InProcessServer::ready);
+        assertAllHold(expected);
+    }
+
+    /** The backup before the migration has the records as the earlier release wrote them. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "format-1",
+                "format-5",
+                "format-5-features",
+                "format-5-tasks",
+                "format-5-rocksdb",
+                "format-5-outcomes"
+            })
+    void ofASingleServerAndItsBackup(String format) throws IOException {
+        JsonNode expected = answers(format, "one");
+        single(format);
+        assertAllHold(expected);
+        stop();
+        byte[] backup = Files.readAllBytes(
+                ReleasedData.backupBeforeMigration(base.resolve("one")).getFirst());
+        assertThat(BackupReader.verify(new ByteArrayInputStream(backup))
+                        .format()
+                        .version())
+                .isEqualTo(5);
+
+        Path keys = base.resolve("one/secrets.key");
+        if (Files.exists(keys)) {
+            Files.copy(
+                    keys,
+                    Files.createDirectories(base.resolve("new")).resolve("secrets.key"),
+                    StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        Server server = start("new").ready();
+        server.backupRestores()
+                .restore(
+                        new ByteArrayInputStream(backup),
+                        Long.MAX_VALUE,
+                        new RestoreOptions(false, false, false, false, Origin.LEADER));
+
+        assertHolds(running.getFirst().ready(), expected);
+        assertThat(server.cluster().format().version()).isEqualTo(StoreFormat.VERSION);
+        assertThat(ReleasedData.backupBeforeMigration(base.resolve("new"))).isEmpty();
+        if (expected.has("login")) {
+            assertHoldsMore(server, expected);
+        }
+        if (ReleasedData.hasTasks(expected)) {
+            assertThat(server.tasks().totals(job(server, "remind").job()).held())
+                    .isEqualTo(ReleasedData.SCHEDULED_TASKS);
+        }
+    }
+
+    private void assertAllHold(JsonNode expected) {
         running.forEach(server -> assertHolds(server.ready(), expected));
+        running.forEach(server ->
+                assertThat(server.ready().cluster().format().version()).isEqualTo(StoreFormat.VERSION));
         if (expected.has("login")) { // format 1 has no accounts, calendars, revisions or secrets
             running.forEach(server -> assertHoldsMore(server.ready(), expected));
-            running.forEach(server -> assertHoldsWork(server.ready(), expected.path("more")));
-            running.forEach(server -> assertHoldsChainRuns(server.ready(), expected.path("more")));
+
             List<String> before = expected.at("/executions/month-end").findValuesAsText("output");
             assertPrints(running.get(0).ready(), "month-end", before.get(0));
+        }
+        if (expected.path("more").has("/v1/pools")) {
+            running.forEach(server -> assertHoldsWork(server.ready(), expected.path("more")));
+            running.forEach(server -> assertHoldsChainRuns(server.ready(), expected.path("more")));
         }
         if (ReleasedData.hasTasks(expected)) {
             running.forEach(server -> assertHoldsTasks(server.ready(), expected.path("more")));

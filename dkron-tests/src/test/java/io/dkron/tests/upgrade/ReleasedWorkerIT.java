@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Java workers and servers can be upgraded in either order. */
+/** Java workers can be upgraded before the servers. {@link RollingUpgradeIT} has the other order. */
 @WholeRun
 @ResourceLock(Cluster.ONE_AT_A_TIME)
 class ReleasedWorkerIT {
@@ -27,13 +27,6 @@ class ReleasedWorkerIT {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
-
-    @Test
-    void releasedLibrariesWorkWithThisServer() throws Exception {
-        JsonNode slow = runJobs(Distribution.home(), ReleasedBuild.libraries(folder) + "/*");
-
-        assertThat(slow.path("state").asText()).isEqualTo("success");
-    }
 
     @Test
     void theseLibrariesWorkWithTheReleasedServer() throws Exception {

@@ -2,8 +2,10 @@ package io.dkron.tests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.Distribution;
+import io.dkron.tests.support.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +33,10 @@ class RollingUpgradeIT {
 
     private final List<String> pipelineRuns = new ArrayList<>();
     private final List<String> tasks = new ArrayList<>();
+    private final List<String> workerRuns = new ArrayList<>();
+    private Cluster cluster;
     private StagedCluster work;
+    private ReleasedWorkers workers;
     private int stagedTasks;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -41,10 +46,14 @@ class RollingUpgradeIT {
     @Timeout(value = 40, unit = TimeUnit.MINUTES) // it may have to build the release
     void p26NothingIsLostOrDoubledByAnUpgrade() throws Exception {
         Path released = ReleasedBuild.distribution(folder);
-        Cluster cluster = Cluster.of(folder.resolve("cluster"), 3, 1, Optional.empty());
-        try (StagedCluster staged = new StagedCluster(cluster, folder, STAGES)) {
+        cluster = Cluster.of(folder.resolve("cluster"), 3, 1, Optional.empty());
+        try (StagedCluster staged = new StagedCluster(cluster, folder, STAGES);
+                ReleasedWorkers started = new ReleasedWorkers(
+                        folder, cluster.servers().stream().map(Node::url).toList())) {
             work = staged;
+            workers = started;
             work.start(released);
+            workers.start();
             saveJobs();
             addStagedTask();
             runPipelineAndTasks("released");
@@ -65,6 +74,8 @@ class RollingUpgradeIT {
             assertEachSecondRanOnce();
             assertPipelinesAndTasksRanOnce();
         }
+        assertThat(written("ground")).isEqualTo(workerRuns);
+        assertTheBackupRestoresInto(released);
     }
 
     private void saveJobs() {
@@ -120,18 +131,120 @@ class RollingUpgradeIT {
         });
     }
 
-    /** Both versions lead while the cluster is mixed. Tasks that the old version accepted wait for the new one. */
-    private void upgrade() throws IOException {
+    /** The previous release leads while any of its servers is alive. Tasks that it accepted wait for the new one. */
+    private void upgrade() throws Exception {
         for (int i = 0; i < 3; i++) {
             addStagedTask();
         }
+        runOnWorkers("released");
         upgrade("a1");
         upgrade("s1");
-        work.nextStageUnder("s1");
+        assertS1ReturnsTheLeadership();
+
+        Node killed = cluster.leader();
+        killed.kill();
+        assertThat(cluster.leader().name()).isNotEqualTo("s1");
+        work.nextStage();
+        cluster.restore();
+        assertThat(cluster.node("s1")
+                        .api()
+                        .change("/v1/jobs", Api.base("forwarded").toString())
+                        .status())
+                .isEqualTo(201);
+        runOnWorkers("mixed");
+
         upgrade("s2");
-        work.nextStageUnder("s3");
+        work.nextStage();
+        assertThat(cluster.leader().name()).isEqualTo("s3");
+        assertThat(backups()).isEmpty();
+
+        cluster.node("s3").kill();
+        work.nextStage();
+        assertThat(backups()).hasSize(1);
+        assertTheOlderServerChangesNothing(cluster.node("s3").launch());
+        runOnWorkers("migrated");
+
         upgrade("s3");
-        work.nextStageUnder("s3");
+        work.promote("s3");
+        runOnWorkers("upgraded");
+    }
+
+    private void assertS1ReturnsTheLeadership() {
+        Node s1 = cluster.node("s1");
+        int before = transfersBy(s1);
+        work.eventually("s1 to be elected, and to pass the leadership on").until(() -> {
+            cluster.leader().api().post("/v1/raft/s1/promote");
+            return transfersBy(s1) > before;
+        });
+        cluster.awaitWhole();
+        assertThat(cluster.leader()).isNotSameAs(s1);
+    }
+
+    private static int transfersBy(Node server) {
+        return server.printed().split("leadership transferred to=", -1).length;
+    }
+
+    private void assertTheOlderServerChangesNothing(Node older) {
+        work.eventually("the older server to say why it is not ready")
+                .ignoreExceptions()
+                .untilAsserted(() ->
+                        assertThat(older.api().get("/health/ready").text()).contains("format-6"));
+        assertThat(older.api().post("/v1/jobs", Api.base("refused").toString()).status())
+                .isEqualTo(503);
+        assertThat(work.get("/v1/jobs").findValuesAsText("name"))
+                .contains("forwarded")
+                .doesNotContain("refused");
+        assertThat(work.get("/v1/overview").at("/cluster/older_servers").toString())
+                .isEqualTo("[\"s3\"]");
+    }
+
+    private void runOnWorkers(String label) throws InterruptedException, IOException {
+        work.eventually("the jobs of the workers")
+                .until(() ->
+                        work.get("/v1/jobs").findValuesAsText("name").containsAll(List.of("shop-mail", "mill-grind")));
+        workerRuns.add(label);
+        assertThat(workers.addPythonTask(label).waitFor())
+                .as("see sender.log in %s", folder)
+                .isZero();
+        work.send("POST", "/v1/jobs/shop-sum/run", "");
+        work.eventually("the workers to run " + label).untilAsserted(() -> {
+            assertThat(folder.resolve("ground")).hasContent(String.join("\n", workerRuns));
+            assertThat(work.get("/v1/jobs/shop-mail/executions").findValuesAsText("output"))
+                    .hasSameSizeAs(workerRuns)
+                    .containsOnly("17");
+        });
+    }
+
+    private List<Path> backups() throws IOException {
+        List<Path> all = new ArrayList<>();
+        for (Node server : cluster.servers()) {
+            all.addAll(ReleasedData.backupBeforeMigration(server.data()));
+        }
+        return all;
+    }
+
+    private void assertTheBackupRestoresInto(Path released) throws IOException {
+        assertThat(backups()).hasSize(1);
+        try (Cluster earlier = Cluster.of(folder.resolve("earlier"), 1, 0, Optional.empty())) {
+            earlier.servers().forEach(server -> server.use(released));
+            Api api = earlier.start().leader().api();
+
+            Api.Answer restored = api.send(
+                    "POST",
+                    "/v1/restore/backup?suspended",
+                    Files.readAllBytes(backups().getFirst()));
+
+            assertThat(restored.status()).as("%s", restored).isEqualTo(200);
+            assertThat(api.get("/v1/jobs").json().findValuesAsText("name"))
+                    .contains("forwarded")
+                    .doesNotContain("check");
+            assertThat(api.executions("load").findValuesAsText("output")).containsExactly("released\n");
+            assertThat(api.get("/v1/jobs/remind/tasks")
+                            .json()
+                            .at("/counts/success")
+                            .asInt())
+                    .isEqualTo(TASKS_PER_VERSION);
+        }
     }
 
     private void upgrade(String node) {

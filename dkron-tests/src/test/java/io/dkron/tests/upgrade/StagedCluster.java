@@ -84,7 +84,7 @@ final class StagedCluster implements AutoCloseable {
         cluster.restore();
     }
 
-    void nextStageUnder(String name) throws IOException {
+    void promote(String name) {
         Node server = cluster.node(name);
         eventually(name + " to lead").until(() -> {
             Node leader = cluster.leader();
@@ -93,9 +93,11 @@ final class StagedCluster implements AutoCloseable {
             }
             return leader == server;
         });
+    }
+
+    void nextStage() throws IOException {
         endStage(stage++);
         awaitStage();
-        assertThat(cluster.leader()).isSameAs(server);
     }
 
     private void endStage(int number) throws IOException {

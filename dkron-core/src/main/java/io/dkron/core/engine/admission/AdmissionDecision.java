@@ -15,9 +15,8 @@ public sealed interface AdmissionDecision {
      * The run enters the queue.
      *
      * @param awaitsNode see {@link io.dkron.core.queue.QueuedRun#awaitsNode}
-     * @param needsFeature a server without {@code run-lifecycle} would not let it wait in this way
      */
-    record Enqueue(boolean awaitsNode, boolean needsFeature) implements AdmissionDecision {}
+    record Enqueue(boolean awaitsNode) implements AdmissionDecision {}
 
     /**
      * The run would have to wait, but its time for that is over.

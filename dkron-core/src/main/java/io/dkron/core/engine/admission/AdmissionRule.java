@@ -1,11 +1,8 @@
 package io.dkron.core.engine.admission;
 
 import io.dkron.core.engine.placement.Placement;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
-import io.dkron.core.execution.Execution;
-import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobDefinition;
@@ -24,7 +21,6 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /** Asks {@link WaitRule} what a new run meets, and {@link WaitPolicy} what it does about each reason. It changes nothing. */
 record AdmissionRule(
@@ -34,9 +30,7 @@ record AdmissionRule(
         NodeWaitRule nodeWait,
         RunQueue queue,
         SlotScheduler scheduler,
-        ChainLocks locks,
-        FeatureSwitch feature,
-        BooleanSupplier queueIsOpen) {
+        ChainLocks locks) {
     private static final AdmissionDecision START = new AdmissionDecision.Start();
 
     AdmissionDecision decide(JobEntry entry, PendingRun run, Lane lane, RunKind kind, Instant now) {
@@ -52,9 +46,7 @@ record AdmissionRule(
             if (lane.ignores(reason)) {
                 continue;
             }
-            Action action = feature.isOn() && queueIsOpen.getAsBoolean()
-                    ? WaitPolicy.onArrival(kind, reason)
-                    : WaitPolicy.duringUpgrade(kind, reason);
+            Action action = WaitPolicy.onArrival(kind, reason);
             if (action == Action.DROP || (action == Action.BY_OVERLAP && skipsOverlap(entry))) {
                 return new AdmissionDecision.Drop(reason.dropReason());
             }
@@ -115,10 +107,6 @@ record AdmissionRule(
 
     private AdmissionDecision enqueue(
             JobEntry entry, PendingRun run, Lane lane, Map<WaitReason, Action> waits, Instant now) {
-
-        if (!queueIsOpen.getAsBoolean()) {
-            return withoutQueue(entry, waits.keySet());
-        }
         QueuedRun draft = queue.draft(entry, run, lane, now);
         if (queue.isFullFor(entry, draft, locks.isResumed(run))) {
             // An execution can wait for a worker too, so a deployment does not cost runs at a small queue_limit.
@@ -130,21 +118,6 @@ record AdmissionRule(
         boolean blocked = waits.containsKey(WaitReason.POOL)
                 || (waits.containsKey(WaitReason.OVERLAP) && WaitRule.overlaps(view, entry.job(), run));
         return new AdmissionDecision.Enqueue(
-                waits.containsValue(Action.GRACE) && (!blocked || waits.containsKey(WaitReason.CORDON)),
-                waits.entrySet().stream()
-                        .anyMatch(wait -> wait.getValue() != WaitPolicy.duringUpgrade(draft.kind(), wait.getKey())));
-    }
-
-    /** An execution can wait for a full node too, so {@code slots} hold without the queue. Nothing else can wait there. */
-    private static AdmissionDecision withoutQueue(JobEntry entry, Set<WaitReason> reasons) {
-        long waiting = entry.unfinished().stream()
-                .filter(execution -> execution.state() == ExecutionState.WAITING)
-                .map(Execution::group)
-                .distinct()
-                .count();
-        return reasons.equals(Set.of(WaitReason.NODE_FULL))
-                        && waiting < entry.definition().get(JobFields.QUEUE_LIMIT)
-                ? START
-                : new AdmissionDecision.Drop(DropReason.QUEUE_FULL);
+                waits.containsValue(Action.GRACE) && (!blocked || waits.containsKey(WaitReason.CORDON)));
     }
 }

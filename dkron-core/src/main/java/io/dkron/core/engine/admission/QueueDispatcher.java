@@ -3,7 +3,6 @@ package io.dkron.core.engine.admission;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.run.Runs;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
@@ -36,27 +35,17 @@ import java.util.function.UnaryOperator;
 public final class QueueDispatcher implements LeaderTask {
     private final Writes writes;
     private final Runs runs;
-    private final FeatureSwitch queues;
     private final QueueIndex index;
     private final QueueReviewer reviewer;
 
     /**
      * @param pools a view of all pools
-     * @param queues records that the queue is in use, so that no older server leads (protocol P26)
      */
-    public QueueDispatcher(
-            LeaderContext context,
-            Jobs jobs,
-            Writes writes,
-            Runs runs,
-            Map<String, Pool> pools,
-            FeatureSwitch feature,
-            FeatureSwitch queues) {
+    public QueueDispatcher(LeaderContext context, Jobs jobs, Writes writes, Runs runs, Map<String, Pool> pools) {
         this.writes = writes;
         this.runs = runs;
-        this.queues = queues;
         index = new QueueIndex(context, jobs, writes, runs, pools);
-        reviewer = new QueueReviewer(jobs, writes, runs, index, feature);
+        reviewer = new QueueReviewer(jobs, writes, runs, index);
     }
 
     /** See {@link QueueIndex#load}. */
@@ -87,14 +76,8 @@ public final class QueueDispatcher implements LeaderTask {
         return index;
     }
 
-    /** Whether runs may be stored in the queue. */
-    boolean isOpen() {
-        return queues.isOn();
-    }
-
     /** Stores the run in the present step. */
     void add(JobEntry entry, QueuedRun run) {
-        queues.use();
         index.queue.add(entry, run);
         writes.guard(entry.name());
         index.review(entry);

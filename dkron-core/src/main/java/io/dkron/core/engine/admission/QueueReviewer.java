@@ -6,7 +6,6 @@ import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.run.ExecutionCanceller;
 import io.dkron.core.engine.run.RunOutcome;
 import io.dkron.core.engine.run.Runs;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.RunGroup;
@@ -40,16 +39,14 @@ final class QueueReviewer {
     private final Runs runs;
     private final QueueIndex index;
     private final RunQueue queue;
-    private final FeatureSwitch feature;
     private final ExecutionCanceller canceller;
 
-    QueueReviewer(Jobs jobs, Writes writes, Runs runs, QueueIndex index, FeatureSwitch feature) {
+    QueueReviewer(Jobs jobs, Writes writes, Runs runs, QueueIndex index) {
         this.jobs = jobs;
         this.writes = writes;
         this.runs = runs;
         this.index = index;
         this.queue = index.queue;
-        this.feature = feature;
         canceller = new ExecutionCanceller(writes, runs.results(), runs.cancellations());
     }
 
@@ -129,9 +126,7 @@ final class QueueReviewer {
 
     private void judge(JobQueue waiting, Instant now) {
         JobEntry entry = waiting.entry();
-        if (RetryCauses.coverMissingNode(entry.definition())
-                && feature.isOn()
-                && runs.placement().expectsNone(entry.definition())) {
+        if (RetryCauses.coverMissingNode(entry.definition()) && runs.placement().expectsNone(entry.definition())) {
             awaitNewNode(waiting);
         }
         if (waiting.firstAwaitingNode().isPresent()) {
@@ -163,7 +158,6 @@ final class QueueReviewer {
     private void awaitNewNode(JobQueue waiting) {
         for (QueuedRun run : waiting.all()) {
             if (!run.awaitsNode() && QueueIndex.retriesWithoutNode(waiting.entry(), run)) {
-                feature.use();
                 queue.add(waiting.entry(), run.withAwaitsNode(true));
                 writes.endStep();
             }
@@ -180,14 +174,9 @@ final class QueueReviewer {
     }
 
     private void suspend(JobQueue waiting, Instant now) {
-        Predicate<QueuedRun> droppedByOlder =
-                run -> WaitPolicy.duringUpgrade(run.kind(), WaitReason.SUSPENSION) == WaitPolicy.Action.DROP;
         Predicate<QueuedRun> dropped =
                 run -> WaitPolicy.inQueue(run.kind(), WaitReason.SUSPENSION) == WaitPolicy.Action.DROP;
-        dropAll(waiting.all().stream().filter(feature.isOn() ? dropped : droppedByOlder), DropReason.SUSPENDED, now);
-        if (waiting.all().stream().anyMatch(droppedByOlder)) {
-            feature.use();
-        }
+        dropAll(waiting.all().stream().filter(dropped), DropReason.SUSPENDED, now);
     }
 
     private void dropAll(Stream<QueuedRun> dropped, DropReason reason, Instant now) {

@@ -11,7 +11,6 @@ import io.dkron.core.engine.run.RunLifecycle;
 import io.dkron.core.engine.run.RunOutcome;
 import io.dkron.core.engine.run.Runs;
 import io.dkron.core.engine.run.VariantRule;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
@@ -48,7 +47,6 @@ public final class RunAdmission {
     private final Writes writes;
     private final Placement placement;
     private final RunLifecycle lifecycle;
-    private final FeatureSwitch feature;
     private final AdmissionRule rule;
     private final PendingRuns pending;
     private final QueueDispatcher dispatcher;
@@ -62,27 +60,17 @@ public final class RunAdmission {
             Writes writes,
             Runs runs,
             PendingRuns pending,
-            QueueDispatcher dispatcher,
-            FeatureSwitch feature) {
+            QueueDispatcher dispatcher) {
         this.jobs = jobs;
         this.writes = writes;
         this.placement = runs.placement();
         this.lifecycle = runs.lifecycle();
-        this.feature = feature;
         this.pending = pending;
         this.dispatcher = dispatcher;
         this.index = dispatcher.index();
         this.queue = index.queue;
         this.rule = new AdmissionRule(
-                jobs,
-                placement,
-                index.view,
-                new NodeWaitRule(context, placement),
-                queue,
-                index.scheduler,
-                index.locks,
-                feature,
-                dispatcher::isOpen);
+                jobs, placement, index.view, new NodeWaitRule(context, placement), queue, index.scheduler, index.locks);
     }
 
     public ChainLocks locks() {
@@ -104,7 +92,7 @@ public final class RunAdmission {
     }
 
     private Lane laneOf(PendingRun run, boolean inTurn) {
-        return Lane.of(run, inTurn, locks().isScoped(run), feature.isOn());
+        return Lane.of(run, inTurn, locks().isScoped(run));
     }
 
     /**
@@ -143,9 +131,6 @@ public final class RunAdmission {
                 yield new AdmissionResult.Queued(run.id());
             }
             case AdmissionDecision.Enqueue enqueue -> {
-                if (enqueue.needsFeature() || lane == Lane.RERUN) {
-                    feature.use();
-                }
                 if (run.trigger() == Trigger.DEPENDENT && lane == Lane.IN_TURN) {
                     // Waiting counts for start_within.
                     boolean variant = new VariantRule(jobs).isVariant(entry, run.trigger(), run.input());
@@ -190,12 +175,6 @@ public final class RunAdmission {
 
     /** Which limit a run has met that was just skipped for a full queue, and who uses it up. */
     public String whyFull(JobEntry entry, PendingRun run, Caller reader, Instant now) {
-        if (!feature.isOn() && placement.workersAreBusy(entry)) {
-            return "Too many runs of job " + entry.name() + " wait for a worker already.";
-        }
-        if (!dispatcher.isOpen()) {
-            return "The feature queues is not in use yet, and hold-features or an older server keeps it off.";
-        }
         return queue.whyFull(entry, queue.draft(entry, run, laneOf(entry, run), now), reader);
     }
 

@@ -10,7 +10,6 @@ import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.run.OutcomeRecorder;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.WorkUnit;
@@ -31,22 +30,14 @@ public final class ChainResumer {
     private final OpenChainRuns chains;
     private final JoinCoordinator joins;
     private final OutcomeRecorder outcomes;
-    private final FeatureSwitch feature;
     private final ResumePlan.JobLookup lookup;
 
-    ChainResumer(
-            Jobs jobs,
-            Writes writes,
-            OpenChainRuns chains,
-            JoinCoordinator joins,
-            OutcomeRecorder outcomes,
-            FeatureSwitch feature) {
+    ChainResumer(Jobs jobs, Writes writes, OpenChainRuns chains, JoinCoordinator joins, OutcomeRecorder outcomes) {
         this.outcomes = outcomes;
         this.jobs = jobs;
         this.writes = writes;
         this.chains = chains;
         this.joins = joins;
-        this.feature = feature;
         lookup = new ParentLocator(jobs).lookup();
     }
 
@@ -81,7 +72,7 @@ public final class ChainResumer {
 
     /** Where a resume starts that names no job; empty if it starts those that did not succeed. */
     public Optional<JobName> defaultStart(ChainRunRecords read) {
-        return feature.isOn() ? ResumePlan.completion(read, lookup) : Optional.empty();
+        return ResumePlan.completion(read, lookup);
     }
 
     /** The jobs that a resume leaves out since they are suspended. */
@@ -112,7 +103,6 @@ public final class ChainResumer {
     /** Decides the resume in the present step. {@link ChainRunner#advance} does the rest. */
     public void resume(ChainRunRecords read, Optional<JobName> from, Caller caller, Instant now) {
         OpenChainRun chain = load(read);
-        from.ifPresent(any -> feature.use());
         ChainRun again = read.run().resumed(from, read.repair() ? Optional.empty() : Optional.of(now));
         ResumePlan own = ResumePlan.of(read, from, lookup, caller);
         if (own.equals(ResumePlan.of(read, from, lookup, Caller.SYSTEM))) {

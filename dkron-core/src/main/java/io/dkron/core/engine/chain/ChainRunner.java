@@ -19,7 +19,6 @@ import io.dkron.core.engine.run.OutcomeRecorder;
 import io.dkron.core.engine.run.RunLifecycle;
 import io.dkron.core.engine.run.RunListener;
 import io.dkron.core.engine.run.RunOutcome;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderTask;
@@ -63,7 +62,6 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
     private final DuplicateResumeRemover duplicates;
     private final LateResultHandler lateResults;
     private final RunLifecycle lifecycle;
-    private final FeatureSwitch feature;
     private final BackfillOutlook backfills;
 
     /** As when the held steps were last judged. */
@@ -78,14 +76,12 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
             RunLifecycle lifecycle,
             PeriodRegistry periods,
             BackfillOutlook backfills,
-            OutcomeRecorder outcomes,
-            FeatureSwitch feature) {
+            OutcomeRecorder outcomes) {
         this.jobs = jobs;
         this.writes = writes;
         this.admission = admission;
         this.lifecycle = lifecycle;
         this.backfills = backfills;
-        this.feature = feature;
         chains = new OpenChainRuns(jobs, writes, admission.locks(), outcomes);
         InputResolver inputs = new InputResolver(jobs, sizes);
         holds = new JoinHoldRegistry(takeover.records(StoredKinds.JOIN_HOLDS).values(), jobs, writes, chains);
@@ -101,7 +97,7 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
         corrector.load(takeover.records(StoredKinds.PENDING_RESULTS).values());
         parents = new ParentLocator(jobs);
         followers = new FollowerStarter(chains, joins, parents, inputs, admission, writes);
-        resumer = new ChainResumer(jobs, writes, chains, joins, outcomes, feature);
+        resumer = new ChainResumer(jobs, writes, chains, joins, outcomes);
         lateResults = new LateResultHandler(jobs, chains);
         takeover.chainRuns().forEach(chains::load);
         duplicates = new DuplicateResumeRemover(jobs, chains, admission);
@@ -283,21 +279,17 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
         Optional<OpenChainRun> waiting =
                 chains.waitingFor(outcome.entry().state().uid(), outcome.group().number());
         Optional<OpenChainRun> own = chains.find(outcome.group().input().chain());
-        if (waiting.isPresent() || own.isEmpty() || !feature.isOn()) {
+        if (waiting.isPresent() || own.isEmpty()) {
             waiting.or(() -> openLate(outcome))
                     .ifPresent(chain -> jobs.quarantine().guard(chain.owner(), () -> endStep(chain, outcome, now)));
         } else if (outcome.isFinal()) {
-            feature.use();
             jobs.quarantine().guard(own.get().owner(), () -> lateResults.record(own.get(), outcome, now));
         }
     }
 
     private void endStep(OpenChainRun chain, RunOutcome.Started outcome, Instant now) {
-        if (outcome instanceof RunOutcome.Lost lost && feature.isOn()) {
-            feature.use();
-            if (lost.holdsFollowers()) {
-                return;
-            }
+        if (outcome instanceof RunOutcome.Lost lost && lost.holdsFollowers()) {
+            return;
         }
         JobEntry entry = outcome.entry();
         RunGroup group = outcome.group();
@@ -435,14 +427,13 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
 
     private void close(OpenChainRun chain, Instant now) {
         if (chain.run().finishedAt().isEmpty()) {
-            if (feature.isOn()
-                    && !jobs.quarantine().contains(chain.owner())) { // an older leader's resume would not judge them
+            if (!jobs.quarantine().contains(chain.owner())) {
+
                 followers.recordAdded(chain);
             }
             lifecycle.chainEnded(chains.end(chain, now), chain.steps());
         }
-        if (feature.isOn() && lateResults.isExpected(chain)) {
-            feature.use();
+        if (lateResults.isExpected(chain)) {
             chains.settled(chain);
         } else {
             chains.remove(chain);
@@ -517,9 +508,6 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
             return admission.queued(entry.name()).stream()
                     .anyMatch(run -> run.input().chain().equals(chain.id()));
         }
-        return step.run()
-                .map(run -> entry.groups().get(run.group()))
-                .filter(group -> !group.ended() || feature.isOn())
-                .isPresent();
+        return step.run().map(run -> entry.groups().get(run.group())).isPresent();
     }
 }

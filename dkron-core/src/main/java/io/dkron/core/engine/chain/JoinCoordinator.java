@@ -91,9 +91,6 @@ final class JoinCoordinator {
     }
 
     private Optional<PeriodJoin> recordOfUnit(JobEntry job, Job parent, WorkUnit unit) {
-        if (!periods.isAvailable()) {
-            return Optional.empty();
-        }
         UnitNamer namer = jobs.namer()
                 .beforeEdit(job.job(), jobs.graph().roots(job.name()), parent, unit)
                 .orElseGet(jobs::namer);
@@ -223,7 +220,7 @@ final class JoinCoordinator {
 
     private Optional<RoundRule> roundsOf(JobEntry job, UnitNamer namer) {
         PipelineGraph graph = namer.graph();
-        return periods.isAvailable() ? RoundRule.of(graph, graph.roots(job.name())) : Optional.empty();
+        return RoundRule.of(graph, graph.roots(job.name()));
     }
 
     /** A job that gets all its ends from one chain run never observes an order, and takes that of the join above. */
@@ -264,7 +261,6 @@ final class JoinCoordinator {
     /** A repair can start a join that no parent has reached in this period or round. A later rerun of one needs the others' ends. */
     private Optional<PeriodJoin> firstRecord(OpenChainRun chain, JobEntry job, ChainStep step) {
         if (step.joined().isEmpty()
-                || !periods.isAvailable()
                 || PeriodJoiner.isOfFormerPeriod(chain, job)
                 || step.unit()
                         .filter(unit -> unit.span().isPresent() && unit.hasDefaults())

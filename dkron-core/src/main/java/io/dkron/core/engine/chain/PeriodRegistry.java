@@ -8,7 +8,6 @@ import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.notice.MissedRunReporter;
 import io.dkron.core.engine.state.DueQueue;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderTask;
@@ -38,22 +37,14 @@ public final class PeriodRegistry implements LeaderTask {
     private final Jobs jobs;
     private final Writes writes;
     private final MissedRunReporter misses;
-    private final FeatureSwitch feature;
     private final Map<JobName, Map<String, Sized>> byJob = new HashMap<>(); // then by the name of the record
     private final DueQueue reviews = new DueQueue();
 
-    public PeriodRegistry(
-            Collection<PeriodJoin> stored, Jobs jobs, Writes writes, MissedRunReporter misses, FeatureSwitch feature) {
+    public PeriodRegistry(Collection<PeriodJoin> stored, Jobs jobs, Writes writes, MissedRunReporter misses) {
         this.jobs = jobs;
         this.writes = writes;
         this.misses = misses;
-        this.feature = feature;
         stored.forEach(this::index);
-    }
-
-    /** An older leader would not find these ends, and never start the job for them. */
-    boolean isAvailable() {
-        return feature.isOn();
     }
 
     boolean hasRecords(JobName job) {
@@ -115,7 +106,6 @@ public final class PeriodRegistry implements LeaderTask {
 
     void put(PeriodJoin join) {
         if (!byName(join).equals(Optional.of(join))) {
-            feature.use();
             index(join);
             writes.put(StoredKinds.PERIOD_JOINS, join.name(), join);
         }

@@ -10,8 +10,6 @@ import io.dkron.core.engine.RequestRecord;
 import io.dkron.core.engine.RequestRecordJson;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.execution.Execution;
-import io.dkron.core.feature.Feature;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -33,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -68,14 +65,12 @@ public final class CommitQueue implements Writes {
     private final Set<String> loose =
             new LinkedHashSet<>(); // keys to delete after the present step, in any number of batches
     private Consumer<JobName> onJobWrite = job -> {};
-    private BooleanSupplier packing = () -> false;
     private UnitOfWork unit = new UnitOfWork();
     private List<RemainingWork> enclosing = List.of();
     private boolean inParts; // the store holds a record of remaining work
     private Optional<Flight> flight = Optional.empty();
     private Optional<BatchBuilder> prepared = Optional.empty(); // between the flight and the queue
     private LeaderRecord fence;
-    private FeatureSet features; // in use, including those that no batch has recorded yet
     private long fenceVersion;
     private long position;
 
@@ -86,7 +81,6 @@ public final class CommitQueue implements Writes {
         this.settings = settings;
         this.requests = requests;
         this.fence = takeover.record();
-        this.features = fence.features();
         this.fenceVersion = takeover.version();
         this.inParts = takeover.inParts();
     }
@@ -94,11 +88,6 @@ public final class CommitQueue implements Writes {
     /** The listener gets each job that is written or deleted, in the middle of a step. */
     public void onJobWrite(Consumer<JobName> listener) {
         onJobWrite = onJobWrite.andThen(listener);
-    }
-
-    /** @param allowed is asked in the step that writes a job with a long history */
-    public void packJobsIf(BooleanSupplier allowed) {
-        packing = allowed;
     }
 
     /** The version that a job was read with. */
@@ -109,7 +98,7 @@ public final class CommitQueue implements Writes {
     @Override
     public void put(Job job) {
         JobState state = job.state();
-        boolean packed = state.recent().size() + state.reruns().size() >= JobState.MAX_RECENT && packing.getAsBoolean();
+        boolean packed = state.recent().size() + state.reruns().size() >= JobState.MAX_RECENT;
         unit.writes().put(layout.keys().job(job.name()), new UnitOfWork.PutJob(job, packed));
         onJobWrite.accept(job.name());
     }
@@ -245,36 +234,6 @@ public final class CommitQueue implements Writes {
         });
     }
 
-    /**
-     * Runs steps that use these features. If they write anything, the features are recorded as in use. The leader record
-     * is part of every batch, so that happens no later than the first of these writes (protocol P26).
-     */
-    public void using(Set<Feature> used, Runnable steps) {
-        int before = queued;
-        steps.run();
-        endStep();
-        if (queued > before && !used.isEmpty()) {
-            features = features.plus(FeatureSet.of(used));
-        }
-    }
-
-    /** Records that the stored data use these features, unless that is known already. */
-    public void found(FeatureSet used) {
-        if (!features.containsAll(used)) {
-            features = features.plus(used);
-            prove();
-        }
-    }
-
-    /** The features in use. */
-    public FeatureSet features() {
-        return features;
-    }
-
-    public boolean uses(FeatureSet wanted) {
-        return features.containsAll(wanted);
-    }
-
     /** Writes the leader record, unless a batch is on its way that does. */
     public void beat() {
         if (queue.isEmpty() && parts.isEmpty() && prepared.isEmpty() && flight.isEmpty()) {
@@ -355,7 +314,7 @@ public final class CommitQueue implements Writes {
     }
 
     private Effect commit(long sequence, Instant now) {
-        LeaderRecord next = fence.next(now).using(features);
+        LeaderRecord next = fence.next(now);
         BatchBuilder builder = prepared.orElseGet(this::nextBatch);
         prepared = Optional.empty();
         Map<String, UnitOfWork.Write> writes = builder.writes();

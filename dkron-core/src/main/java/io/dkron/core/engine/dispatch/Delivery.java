@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 
 /**
  * Delivers orders to members. If nobody knows whether an order arrived, it stays with its node, and the agent is asked
@@ -42,9 +42,9 @@ public final class Delivery {
     private final NotificationPolicy notifications;
     private final SubstitutionHandler substitutes;
     private final ExecutionFinisher finisher;
-    private final Predicate<Execution> defer;
+    private final Consumer<Execution> defer;
 
-    /** @param defer lets an execution whose order cannot arrive wait for its node, and returns whether it does */
+    /** @param defer lets an execution whose order cannot arrive wait for its node */
     public Delivery(
             LeaderContext context,
             Jobs jobs,
@@ -57,7 +57,7 @@ public final class Delivery {
             NotificationPolicy notifications,
             SubstitutionHandler substitutes,
             ExecutionFinisher finisher,
-            Predicate<Execution> defer) {
+            Consumer<Execution> defer) {
         this.context = context;
         this.jobs = jobs;
         this.members = members;
@@ -199,13 +199,14 @@ public final class Delivery {
 
     /** Takes the order back if no copy of it can arrive, no other member can run it, and its node or a successor is expected. */
     private boolean deferred(OpenOrder sent, Instant now) {
-        return !now.isBefore(sent.underWayUntil)
-                && !replaceable(sent, now)
-                && orders.execution(sent)
-                        .filter(e -> e.state() == ExecutionState.RUNNING && !e.cancelAsked())
-                        .filter(e -> placement.isExpectedBack(e.node()) || placement.awaitsSuccessor(entry(e), e))
-                        .filter(defer)
-                        .isPresent();
+        if (now.isBefore(sent.underWayUntil) || replaceable(sent, now)) {
+            return false;
+        }
+        Optional<Execution> waiting = orders.execution(sent)
+                .filter(e -> e.state() == ExecutionState.RUNNING && !e.cancelAsked())
+                .filter(e -> placement.isExpectedBack(e.node()) || placement.awaitsSuccessor(entry(e), e));
+        waiting.ifPresent(defer);
+        return waiting.isPresent();
     }
 
     private boolean replaceable(OpenOrder sent, Instant now) {

@@ -128,7 +128,7 @@ public final class LeaderEngine implements Engine {
             }
             case Event.CommitLost lost when leadership.isPresent() -> lost(lost, effects);
             case Event.Members now -> {
-                Set<String> changed = members.replace(now.members(), now.supported(), now.hold());
+                Set<String> changed = members.replace(now.members());
                 leadership.ifPresent(l -> l.membersChanged(changed, event.now()));
             }
             default -> {}

@@ -66,7 +66,6 @@ import io.dkron.core.engine.run.Retention;
 import io.dkron.core.engine.run.RunLifecycle;
 import io.dkron.core.engine.run.Runs;
 import io.dkron.core.engine.stall.StallMonitor;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.KeptExecutions;
@@ -82,8 +81,6 @@ import io.dkron.core.engine.worker.ApplicationRegistry;
 import io.dkron.core.engine.worker.JobDeclarer;
 import io.dkron.core.engine.worker.WorkerCoordinator;
 import io.dkron.core.execution.Execution;
-import io.dkron.core.feature.Feature;
-import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.Timetable;
@@ -92,24 +89,12 @@ import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Stored;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Constructs and connects the parts that decide during one {@link Leadership}, and loads them from its takeover. */
 final class LeaderParts {
-    private static final FeatureSet QUEUES = FeatureSet.of(Set.of(Feature.QUEUES));
-
-    private static final FeatureSet RUN_LIFECYCLE = FeatureSet.of(Set.of(Feature.RUN_LIFECYCLE));
-
-    private static final FeatureSet PERIODS = FeatureSet.of(Set.of(Feature.PIPELINE_PERIODS));
-    private static final FeatureSet LOST_RUNS = FeatureSet.of(Set.of(Feature.LOST_RUNS));
-    private static final FeatureSet TASK_CONTROLS = FeatureSet.of(Set.of(Feature.TASK_CONTROLS));
-    private static final FeatureSet RUN_TRANSFERS = FeatureSet.of(Set.of(Feature.RUN_TRANSFERS));
-    private static final FeatureSet COMPACT_RECORDS = FeatureSet.of(Set.of(Feature.COMPACT_RECORDS));
-    private static final FeatureSet REFILLS = FeatureSet.of(Set.of(Feature.WORKER_REFILLS));
-
     private final LeaderContext context;
     final CommitQueue commits;
     final RequestMemory memory = new RequestMemory();
@@ -160,10 +145,6 @@ final class LeaderParts {
         this.context = context;
         commits = new CommitQueue(layout, settings, memory, takeover);
         RunLifecycle lifecycle = new RunLifecycle();
-        FeatureSwitch feature = new FeatureSwitch(RUN_LIFECYCLE, members, commits);
-        FeatureSwitch lostRuns = new FeatureSwitch(LOST_RUNS, members, commits);
-        FeatureSwitch compactRecords = new FeatureSwitch(COMPACT_RECORDS, members, commits);
-        commits.packJobsIf(compactRecords::tryUse);
         ManagedRecords records = new ManagedRecords(takeover, commits);
         jobs = new Jobs(
                 timetables,
@@ -188,41 +169,26 @@ final class LeaderParts {
                 retention,
                 notifications,
                 applications,
-                lifecycle,
-                feature,
-                new FeatureSwitch(RUN_TRANSFERS, members, commits));
+                lifecycle);
         PendingRuns pending = new PendingRuns(commits);
         MissedRunReporter misses = new MissedRunReporter(jobs, commits, notifications, outbox);
-        queue = new QueueDispatcher(
-                context,
-                jobs,
-                commits,
-                runs,
-                records.all(StoredKinds.POOLS),
-                feature,
-                new FeatureSwitch(QUEUES, members, commits));
+        queue = new QueueDispatcher(context, jobs, commits, runs, records.all(StoredKinds.POOLS));
         commits.onJobWrite(queue::jobChanged);
         commits.onJobWrite(retention::jobChanged);
         quarantine.onSlotsFreed(fault -> {
             quarantines.store(fault);
             queue.jobChanged(fault.owner().job());
         });
-        admission = new RunAdmission(context, jobs, commits, runs, pending, queue, feature);
+        admission = new RunAdmission(context, jobs, commits, runs, pending, queue);
         chainTimeouts = new ChainTimeoutEnforcer(
                 jobs, commits, runs, (id, now) -> admission.dropQueued(id, DropReason.CHAIN_TIMEOUT, now));
-        periods = new PeriodRegistry(
-                takeover.records(StoredKinds.PERIOD_JOINS).values(),
-                jobs,
-                commits,
-                misses,
-                new FeatureSwitch(PERIODS, members, commits));
+        periods = new PeriodRegistry(takeover.records(StoredKinds.PERIOD_JOINS).values(), jobs, commits, misses);
         BackfillRegistry registry = new BackfillRegistry(
                 commits, takeover.records(StoredKinds.BACKFILLS), takeover.records(StoredKinds.BACKFILL_PLANS));
         backfills = new BackfillRunner(registry, jobs, commits, admission);
         outcomeMaintenance = new OutcomeMaintenanceWriter(takeover, commits);
         outcomes = new OutcomeRecorder(takeover, jobs, commits, runs.numbers(), outcomeMaintenance);
-        chains = new ChainRunner(
-                takeover, jobs, commits, sizes, admission, lifecycle, periods, backfills, outcomes, feature);
+        chains = new ChainRunner(takeover, jobs, commits, sizes, admission, lifecycle, periods, backfills, outcomes);
         jobs.connect(chains);
         duplicates = new BackfillInstantRemover(registry, jobs, admission, chains::beingRepaired);
 
@@ -237,10 +203,7 @@ final class LeaderParts {
                 notifications,
                 records.all(StoredKinds.DISMISSALS),
                 tickets,
-                uids,
-                lostRuns,
-                new FeatureSwitch(TASK_CONTROLS, members, commits),
-                compactRecords);
+                uids);
         stalls = new StallMonitor(
                 context, jobs, members, commits, runs, applications, admission, tasks, backfills, notifications);
         commits.onJobWrite(stalls::jobChanged);
@@ -288,17 +251,7 @@ final class LeaderParts {
         JobDeclarer declarer =
                 new JobDeclarer(jobs, saving, commits, job -> recordRequests.problems(job, Caller.NOBODY));
         workers = new WorkerCoordinator(
-                context,
-                applications,
-                jobs,
-                timers,
-                commits,
-                runs,
-                changes,
-                declarer,
-                admission,
-                tasks.gate(),
-                new FeatureSwitch(REFILLS, members, commits));
+                context, applications, jobs, timers, commits, runs, changes, declarer, admission, tasks.gate());
         AccessRequests accounts = new AccessRequests(
                 context.layout().keys(),
                 commits,
@@ -319,7 +272,7 @@ final class LeaderParts {
                         jobs, commits, misses, new IncompleteChainReporter(jobs, commits, notifications, misses)));
         load(takeover);
         alerts = new Alerts(
-                context, jobs, commits, notifications, new BlockedWorkRule(context, members, runs, lostRuns)::describe);
+                context, jobs, commits, notifications, new BlockedWorkRule(context, members, runs)::describe);
         days = new DayClosing(layout.keys(), jobs, commits, takeover.days(), context.electedAt());
         hours = new HourCloser(
                 layout.keys(), jobs, commits, takeover.single(StoredKinds.CLOSED_HOURS), context.electedAt());

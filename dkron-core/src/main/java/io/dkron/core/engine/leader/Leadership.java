@@ -114,7 +114,6 @@ final class Leadership {
         parts.tasks.recover(context.acceptedRollback(), clock.now());
         parts.admission.resume(takeover.records(StoredKinds.PENDING_RUNS), clock.now());
         parts.stalls.recover();
-        parts.commits.found(UnrecordedFeatures.in(takeover));
         parts.commits.endStep();
     }
 
@@ -191,21 +190,14 @@ final class Leadership {
     void ask(Event.Command asked, Instant now) {
         advance(beforeEvent, now);
         parts.stalls.engineChanged();
-        Optional<Outcome> refusal = parts.senders.isRevoked(asked.request(), now)
-                ? Optional.of(new Outcome.AccessRevoked())
-                : members.hold()
-                        .refusal(asked.features(), parts.commits.features())
-                        .map(Outcome.NeedsUpgrade::new);
-        if (refusal.isPresent()) {
-            parts.commits.afterCommit(new Effect.Answer(asked.request().id(), refusal.get()));
-            parts.commits.endStep();
-            return;
+        if (parts.senders.isRevoked(asked.request(), now)) {
+            parts.commits.afterCommit(new Effect.Answer(asked.request().id(), new Outcome.AccessRevoked()));
+        } else if (asked instanceof Event.Work work) {
+            parts.workers.handle(work, now);
+        } else {
+            parts.requests.handle(asked, now);
         }
-        parts.commits.using(
-                asked.features(),
-                asked instanceof Event.Work work
-                        ? () -> parts.workers.handle(work, now)
-                        : () -> parts.requests.handle(asked, now));
+        parts.commits.endStep();
     }
 
     /**

@@ -3,6 +3,7 @@ package io.dkron.core.engine.leader;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.cluster.Progress;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.engine.Claim;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
@@ -10,6 +11,7 @@ import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.kind.StoredKind;
+import io.dkron.core.migration.StoreMigration;
 import io.dkron.core.outcome.OutcomeMarker;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
@@ -19,8 +21,10 @@ import io.dkron.core.store.Layout;
 import io.dkron.core.store.Limits;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
+import io.dkron.core.upkeep.FencedWriter;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** An attempt to take the leadership: raises the term in the store, then reads what the new leader must know. */
@@ -33,13 +37,26 @@ public final class TakeoverAttempt {
         return run(store, layout, Claim.of(node, gap), uids, now);
     }
 
+    /** For a store that needs no backup before a migration. */
+    public static Takeover.Result run(Store store, Layout layout, Claim claim, Supplier<String> uids, Instant now) {
+        return run(store, layout, claim, uids, now, record -> {});
+    }
+
     /**
-     * Raises the term by a fenced commit, then reads. A batch of an earlier leader that is still under way can never
+     * Raises the term by a fenced commit, migrates a store of an older format, then reads. A batch of an earlier leader that is still under way can never
      * apply after that (protocol P4). Blocks for store calls; for the embedded store about a second for 100,000 jobs.
      *
      * @param uids random texts, for the nonce and for the id of a new cluster
+     * @param beforeMigration gets the leader record of an older format, and may throw to leave the store as it is. If the takeover
+     *     goes on, nothing was committed between that record and the migration
      */
-    public static Takeover.Result run(Store store, Layout layout, Claim claim, Supplier<String> uids, Instant now) {
+    public static Takeover.Result run(
+            Store store,
+            Layout layout,
+            Claim claim,
+            Supplier<String> uids,
+            Instant now,
+            Consumer<LeaderRecord> beforeMigration) {
         MissedFirings.Reason gap = claim.accepted() ? MissedFirings.Reason.ROLLBACK : claim.gap();
         try {
             Optional<Entry> found = store.get(layout.keys().leader());
@@ -60,6 +77,8 @@ public final class TakeoverAttempt {
             if (!claim.follows().test(stored)) {
                 return new Takeover.Result.Contended(stored);
             }
+            stored.filter(record -> record.format().version() < StoreFormat.VERSION)
+                    .ifPresent(beforeMigration);
             LeaderRecord mine = succeeding(stored, claim, uids, now);
             Batch batch = new Batch()
                     .expect(layout.keys().leader(), found.map(Entry::version).orElse(Batch.ABSENT))
@@ -73,6 +92,18 @@ public final class TakeoverAttempt {
                 batch.put(StoredKinds.RESTORED.key(layout.keys(), StoredKind.SINGLE), StoredKinds.RESTORED.write(now));
             }
             return switch (store.commit(batch)) {
+                case CommitResult.Committed(long version)
+                when !mine.format().equals(StoreFormat.CURRENT) -> {
+                    StoreMigration.run(
+                            store, layout.keys(), new FencedWriter(store, layout.keys(), mine, version), now);
+                    yield run(
+                            store,
+                            layout,
+                            claim,
+                            uids,
+                            now,
+                            beforeMigration); // an engine begins with a term of its own
+                }
                 case CommitResult.Committed(long version) ->
                     new Takeover.Result.Taken(
                             new TakeoverReader(store, layout, claim.known()).read(mine, version, gap));
@@ -114,14 +145,15 @@ public final class TakeoverAttempt {
             Optional<LeaderRecord> stored, Claim claim, Supplier<String> uids, Instant now) {
         Progress seen = claim.seen();
         String nonce = uids.get();
-        LeaderRecord next = stored.map(r -> r.succeeded(claim.node(), nonce, now))
+        LeaderRecord next = stored.map(r ->
+                        r.succeeded(claim.node(), nonce, now).with(r.format().takenOver()))
                 .orElseGet(() -> new LeaderRecord(
                         seen.clusterId().isEmpty() ? uids.get() : seen.clusterId(), 1, claim.node(), nonce, 0, now));
         LeaderRecord mine = claim.cluster().map(next::in).orElse(next);
         boolean below = claim.accepted() && mine.term() <= seen.term();
         return below
                 ? new LeaderRecord(
-                        mine.clusterId(), seen.term() + 1, mine.node(), mine.nonce(), 0, mine.beat(), mine.features())
+                        mine.clusterId(), seen.term() + 1, mine.node(), mine.nonce(), 0, mine.beat(), mine.format())
                 : mine;
     }
 }

@@ -68,7 +68,7 @@ public final class Placement {
         return candidates.size() <= count ? candidates : ranking.best(entry, candidates, count, reserved);
     }
 
-    /** The one node for a task, whatever count the job's tags have; empty if none that runs tasks has room. */
+    /** The one node for a task, whatever count the job's tags have; empty if none has room. */
     public Optional<Member> chooseForTask(JobEntry entry, ToIntFunction<String> reserved) {
         JobDefinition job = entry.definition();
         Optional<WorkerTarget> method = WorkerTarget.of(job);
@@ -104,7 +104,7 @@ public final class Placement {
 
     private List<Member> nodesForTasks(JobDefinition job) {
         return TargetSelector.wantsMoreThan(0, job.tags())
-                ? available(job).stream().filter(Member::runsTasks).toList()
+                ? available(job)
                 : List.of();
     }
 
@@ -114,14 +114,12 @@ public final class Placement {
                 .toList();
     }
 
-    /** A node that runs the job's tasks, although it may be full. */
+    /** A node for the job's tasks, although it may be full. */
     public Optional<Member> anyForTask(JobEntry entry) {
         return canPlace(entry.definition())
                 ? best(
                         entry,
-                        available(entry.definition()).stream()
-                                .filter(Member::runsTasks)
-                                .toList())
+                        available(entry.definition()))
                 : Optional.empty();
     }
 
@@ -395,7 +393,7 @@ public final class Placement {
             }
         }
         List<Member> open = available(job).stream()
-                .filter(m -> !closed.contains(m.name()) && (!task || m.runsTasks()))
+                .filter(m -> !closed.contains(m.name()))
                 .toList();
         List<Member> unused =
                 open.stream().filter(m -> !used.contains(m.name())).toList();

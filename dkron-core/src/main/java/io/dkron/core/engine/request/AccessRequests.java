@@ -69,9 +69,7 @@ public final class AccessRequests {
     private Outcome change(Event.ChangeAccess event) {
         Map<Account.Owner, Account> changed = new LinkedHashMap<>(accounts);
         for (AccountChange change : event.changes()) {
-            String refusal = restoresOwnGrants(change, event)
-                    ? "your grants were changed at the same time; try again"
-                    : apply(change, changed);
+            String refusal = apply(change, changed);
             if (!refusal.isEmpty()) {
                 return new Outcome.AccessRefused(refusal);
             }
@@ -84,27 +82,6 @@ public final class AccessRequests {
         }
         store(changed, event);
         return new Outcome.AccessChanged();
-    }
-
-    /**
-     * An earlier version sends a change of one's own password as the whole account, with the rights of the server. It must not undo a
-     * limit that an admin has set since that server read the account.
-     */
-    private boolean restoresOwnGrants(AccountChange change, Event.ChangeAccess event) {
-        if (!(change instanceof AccountChange.Put put)
-                || !event.request().caller().name().isEmpty()) {
-            return false;
-        }
-        Account stored = accounts.get(put.account().id());
-        return stored != null
-                && !stored.administers(event.now())
-                && !stored.grants().equals(put.over(stored).grants())
-                && event.request()
-                        .origin()
-                        .filter(origin -> !origin.login().equals("none")
-                                && !origin.login().isEmpty())
-                        .filter(origin -> origin.caller().equals(stored.id().callerName()))
-                        .isPresent();
     }
 
     /** Whether the caller is the admin that a server's settings name, who stays whatever is stored. */

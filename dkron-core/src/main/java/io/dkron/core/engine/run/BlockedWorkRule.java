@@ -1,6 +1,5 @@
 package io.dkron.core.engine.run;
 
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Members;
@@ -21,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds the work that a missing node or worker blocks, for the alert {@code run_lost} (protocol P46). It changes nothing. */
-public record BlockedWorkRule(LeaderContext context, Members members, Runs runs, FeatureSwitch repeats) {
+public record BlockedWorkRule(LeaderContext context, Members members, Runs runs) {
     /** With the default grace, a waiting execution moves or fails just as its node has been away for too long. */
     public static final Duration MARGIN = Duration.ofSeconds(5);
 
@@ -39,8 +38,7 @@ public record BlockedWorkRule(LeaderContext context, Members members, Runs runs,
                 .toList();
         List<String> blocked = blockedBy(entry, lost);
         if (!blocked.isEmpty()) {
-            boolean mayRepeat =
-                    repeats.isOn() && orphans.isEmpty() && lost.stream().noneMatch(Execution::cancelAsked);
+            boolean mayRepeat = orphans.isEmpty() && lost.stream().noneMatch(Execution::cancelAsked);
             return Optional.of(LostRunText.ofLost(lost, blocked, mayRepeat));
         }
         if (!orphans.isEmpty() && entry.definition().isExclusive()) {

@@ -8,7 +8,6 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.placement.Placement;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.Members;
@@ -63,7 +62,6 @@ public final class RunTransferHandler {
     private final Results results;
     private final KubernetesJobRecorder jobNames;
     private final SupersededRunTracker superseded;
-    private final FeatureSwitch feature;
     private final Predicate<Execution> lacksOwner;
     private final Map<RunKey, Search> searches = new LinkedHashMap<>();
     private boolean scheduled;
@@ -79,7 +77,6 @@ public final class RunTransferHandler {
             Delivery delivery,
             Results results,
             SupersededRunTracker superseded,
-            FeatureSwitch feature,
             Predicate<Execution> lacksOwner) {
         this.fence = fence;
         this.jobs = jobs;
@@ -91,7 +88,6 @@ public final class RunTransferHandler {
         this.results = results;
         this.jobNames = new KubernetesJobRecorder(jobs, members, timers, writes);
         this.superseded = superseded;
-        this.feature = feature;
         this.lacksOwner = lacksOwner;
     }
 
@@ -138,7 +134,7 @@ public final class RunTransferHandler {
 
     private Optional<Search> activeSearch(Execution execution) {
         return Optional.ofNullable(searches.get(execution.key()))
-                .filter(search -> feature.isOn() && execution(search).isPresent());
+                .filter(search -> execution(search).isPresent());
     }
 
     private Optional<Execution> execution(Search search) {
@@ -176,9 +172,7 @@ public final class RunTransferHandler {
             timers.at(now.plus(TICK), later -> {
                 scheduled = false;
                 searches.values().removeIf(search -> runOf(search).isEmpty());
-                if (feature.isOn()) {
-                    ask(later);
-                }
+                ask(later);
                 schedule(later);
             });
         }
@@ -253,7 +247,7 @@ public final class RunTransferHandler {
         }
         if (sought.isEmpty()) {
             superseded.stopThrough(search.job(), search.id(), finder.get(), now);
-        } else if (feature.tryUse()) {
+        } else {
             transfer(search, sought.get(), finder.get(), now);
         }
     }

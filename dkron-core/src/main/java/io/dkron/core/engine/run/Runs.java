@@ -12,7 +12,6 @@ import io.dkron.core.engine.notice.NotificationPolicy;
 import io.dkron.core.engine.placement.NodeSlots;
 import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.placement.RunsByNode;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
@@ -63,9 +62,7 @@ public final class Runs {
             Retention retention,
             NotificationPolicy notifications,
             WorkerDispatch workers,
-            RunLifecycle lifecycle,
-            FeatureSwitch feature,
-            FeatureSwitch transferFeature) {
+            RunLifecycle lifecycle) {
         this.jobs = jobs;
         ExecutionFinisher finisher = this::end; // whoever starts a run may have to end it, and an end may start a retry
         NodeSlots slots = new NodeSlots(members);
@@ -88,7 +85,7 @@ public final class Runs {
                 notifications,
                 substitutes,
                 finisher,
-                unsent -> feature.isOn() && defer(unsent));
+                this::defer);
         deferred = new DeferredStarter(
                 context, jobs, members, placement, slots, timers, writes, delivery, substitutes, finisher);
         slots.onRoom(deferred::wake);
@@ -151,15 +148,13 @@ public final class Runs {
                 delivery,
                 results,
                 superseded,
-                transferFeature,
                 run -> lostNodes().lacksOwner(run));
         lostNodes = new LostNodes(
                 context, jobs, members, timers, writes, runs, placement, reconciliation, reports, finisher, transfers);
     }
 
-    private boolean defer(Execution unsent) {
+    private void defer(Execution unsent) {
         deferred.defer(unsent);
-        return true;
     }
 
     private void end(

@@ -88,8 +88,7 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
     private boolean hasTarget(JobDefinition job, boolean forTasks) {
         return WorkerTarget.of(job)
                 .map(method -> applications.hasUsableWorker(method, forTasks))
-                .orElseGet(() -> placement.canPlace(job)
-                        && (!forTasks || placement.available(job).stream().anyMatch(Member::runsTasks)));
+                .orElseGet(() -> placement.canPlace(job));
     }
 
     StallFinding describe(JobEntry entry, Set<Work> waiting, Instant now) {
@@ -129,7 +128,7 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
                                 .map(tag -> tag.getKey() + "=" + TargetSelector.value(tag.getValue()))
                                 .toList())
                 : nodes.stream().map(node -> "node " + node.name()).collect(Collectors.toSet());
-        return new StallFinding(head + ofNodes(job, nodes) + tail, causes, false);
+        return new StallFinding(head + ofNodes( nodes) + tail, causes, false);
     }
 
     private String ofWorkers(WorkerTarget method) {
@@ -142,10 +141,7 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
                 : none + " takes them: it hangs, or settled runs hold its threads. Restart the application.";
     }
 
-    private String ofNodes(JobDefinition job, List<Member> matching) {
-        if (placement.canPlace(job)) {
-            return "none of its available nodes supports tasks. Upgrade them.";
-        }
+    private String ofNodes( List<Member> matching) {
         List<Member> absent = matching.stream().filter(node -> !node.alive()).toList();
         String cause = switch (absent.size()) {
             case 0 -> "no node matches the job";

@@ -2,8 +2,6 @@ package io.dkron.core.engine.state;
 
 import io.dkron.core.cluster.Member;
 import io.dkron.core.execution.Execution;
-import io.dkron.core.feature.FeatureHold;
-import io.dkron.core.feature.FeatureSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -21,21 +19,10 @@ public final class Members {
     private final Map<String, Member> byName = new LinkedHashMap<>();
     private final Set<String> replaced = new LinkedHashSet<>();
     private boolean anyHasSlots;
-    private FeatureSet supported = FeatureSet.NONE;
-    private FeatureHold hold = FeatureHold.NONE;
     private Optional<Member> smallestServer = Optional.empty();
 
     public Collection<Member> all() {
         return Collections.unmodifiableCollection(byName.values());
-    }
-
-    /** The features that all servers have. */
-    FeatureSet supported() {
-        return supported;
-    }
-
-    public FeatureHold hold() {
-        return hold;
     }
 
     /** Whether any member limits its load by {@code slots}. */
@@ -75,9 +62,7 @@ public final class Members {
     }
 
     /** Replaces all members; returns the names of those that came, went, or have another journal. */
-    public Set<String> replace(Collection<Member> members, FeatureSet features, FeatureHold held) {
-        supported = features;
-        hold = held;
+    public Set<String> replace(Collection<Member> members) {
         Map<String, Member> before = new LinkedHashMap<>(byName);
         byName.clear();
         members.forEach(m -> byName.put(m.name(), m));

@@ -1,7 +1,6 @@
 package io.dkron.core.engine.task;
 
 import io.dkron.core.engine.StoredKinds;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.task.RecordWindow.Listed;
 import io.dkron.core.task.PartitionTurn;
 import io.dkron.core.task.Task;
@@ -11,7 +10,7 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /** Says whose turn it is in each partition (protocol P42). The records that a call needs must be in memory. */
-record PartitionScheduler(TaskLedger ledger, RecordWindow window, FeatureSwitch successorTurns) {
+record PartitionScheduler(TaskLedger ledger, RecordWindow window) {
     /**
      * Gives a partition to its first parked task, if the task that has left it was the one whose turn it was.
      *
@@ -66,12 +65,8 @@ record PartitionScheduler(TaskLedger ledger, RecordWindow window, FeatureSwitch 
                 .map(TaskIndexEntry::of)
                 .filter(next -> next.partition().equals(first.partition())
                         && TaskNames.position(next).compareTo(TaskNames.position(first)) < 0)
-                .min(Comparator.comparing(TaskNames::position))
-                .filter(any -> successorTurns.isOn());
-        earlier.ifPresent(successor -> {
-            successorTurns.use(); // an older leader would not pass the turn on if the successor is dropped
-            ledger.giveTurn(tasks, successor, false);
-        });
+                .min(Comparator.comparing(TaskNames::position));
+        earlier.ifPresent(successor -> ledger.giveTurn(tasks, successor, false));
         return earlier.isPresent();
     }
 

@@ -10,7 +10,6 @@ import io.dkron.core.engine.notice.NotificationPolicy;
 import io.dkron.core.engine.run.ExecutionCanceller;
 import io.dkron.core.engine.run.RunListener;
 import io.dkron.core.engine.run.Runs;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
@@ -62,10 +61,7 @@ public final class TaskCoordinator implements LeaderTask {
             NotificationPolicy notifications,
             Map<String, UndoneWorkDismissal> dismissals,
             LongSupplier tickets,
-            Supplier<String> uids,
-            FeatureSwitch keptPayloads,
-            FeatureSwitch controls,
-            FeatureSwitch inlinePayloads) {
+            Supplier<String> uids) {
         this.jobs = jobs;
         this.writes = writes;
         window = new RecordWindow(
@@ -73,9 +69,9 @@ public final class TaskCoordinator implements LeaderTask {
                 writes,
                 tickets,
                 Math.min(context.settings().jobsHeap() / WINDOW_SHARE, 32 << 20));
-        ledger = new TaskLedger(takeover, jobs, writes, window, inlinePayloads);
+        ledger = new TaskLedger(takeover, jobs, writes, window);
         TaskReporter reporter = new TaskReporter(jobs, writes, ledger, notifications);
-        dispatcher = new TaskDispatcher(jobs, ledger, window, admission, reporter, uids, controls);
+        dispatcher = new TaskDispatcher(jobs, ledger, window, admission, reporter, uids);
         this.admission = admission;
         ExecutionCanceller canceller = new ExecutionCanceller(writes, runs.results(), runs.cancellations());
         gate = new TaskClaimHandler(ledger, dispatcher, canceller);
@@ -86,7 +82,7 @@ public final class TaskCoordinator implements LeaderTask {
                 dispatcher.agenda,
                 context.settings().taskLimit().maxFailedPerJob(),
                 dismissals);
-        results = new TaskResultHandler(ledger, dispatcher, sweeper, reporter, keptPayloads);
+        results = new TaskResultHandler(ledger, dispatcher, sweeper, reporter);
         requests = new TaskRequestHandler(
                 ledger,
                 window,
@@ -138,11 +134,6 @@ public final class TaskCoordinator implements LeaderTask {
         for (JobTasks tasks : List.copyOf(ledger.all())) {
             if (afterRollback || ledger.isNewlyRestored(tasks)) {
                 ledger.put(tasks, tasks.totals.inNextEpoch(ledger.restored()));
-                writes.endStep();
-            }
-            if (tasks.totals.count(TaskState.FAILED) > 0
-                    && tasks.totals.failedBefore().isEmpty()) {
-                ledger.put(tasks, tasks.totals.withFailedBefore(now)); // an older leader wrote them
                 writes.endStep();
             }
             tasks.running.values().stream()

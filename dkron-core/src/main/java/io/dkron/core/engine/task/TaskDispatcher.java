@@ -3,7 +3,6 @@ package io.dkron.core.engine.task;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.admission.TaskAdmission;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.task.RecordWindow.Listed;
@@ -60,8 +59,7 @@ final class TaskDispatcher {
             RecordWindow window,
             TaskAdmission admission,
             TaskReporter reporter,
-            Supplier<String> uids,
-            FeatureSwitch successorTurns) {
+            Supplier<String> uids) {
         this.jobs = jobs;
         this.ledger = ledger;
         this.window = window;
@@ -69,7 +67,7 @@ final class TaskDispatcher {
         this.reporter = reporter;
         this.uids = uids;
         prefetcher = new TaskPrefetcher(window);
-        partitions = new PartitionScheduler(ledger, window, successorTurns);
+        partitions = new PartitionScheduler(ledger, window);
         agenda = new TaskAgenda(window, this::look);
     }
 

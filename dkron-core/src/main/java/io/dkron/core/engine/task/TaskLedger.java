@@ -3,7 +3,6 @@ package io.dkron.core.engine.task;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.commit.Writes;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.job.JobName;
@@ -31,17 +30,15 @@ final class TaskLedger {
     private final Jobs jobs;
     private final Writes writes;
     private final RecordWindow window;
-    private final FeatureSwitch inlinePayloads;
     private final Optional<Instant> restored;
     private final Map<String, JobTasks> byUid = new LinkedHashMap<>();
     private Listener onChange = (tasks, task, created) -> {};
     private TaskVolume used = TaskVolume.NONE;
 
-    TaskLedger(Takeover takeover, Jobs jobs, Writes writes, RecordWindow window, FeatureSwitch inlinePayloads) {
+    TaskLedger(Takeover takeover, Jobs jobs, Writes writes, RecordWindow window) {
         this.jobs = jobs;
         this.writes = writes;
         this.window = window;
-        this.inlinePayloads = inlinePayloads;
         restored = takeover.single(StoredKinds.RESTORED);
         Map<String, JobTasks> byFolder = new HashMap<>();
         for (TaskTotals totals : new TreeMap<>(takeover.records(StoredKinds.TASK_TOTALS)).values()) {
@@ -123,7 +120,7 @@ final class TaskLedger {
     /** Stores the payload of new work. A {@link #change} in the same step must use it. */
     Task.Work newWork(JobTasks tasks, TaskSpec spec, Instant arrival) {
         int bytes = spec.payload().bytes();
-        boolean inline = bytes > 0 && bytes <= MAX_INLINE_PAYLOAD && inlinePayloads.tryUse();
+        boolean inline = bytes > 0 && bytes <= MAX_INLINE_PAYLOAD;
         Task.Work work = new Task.Work(
                 tasks.totals.nextSequence(),
                 spec.dueAt(arrival),

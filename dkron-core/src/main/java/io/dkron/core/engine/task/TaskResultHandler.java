@@ -3,7 +3,6 @@ package io.dkron.core.engine.task;
 import io.dkron.core.engine.run.RetryPause;
 import io.dkron.core.engine.run.RunListener;
 import io.dkron.core.engine.run.RunOutcome;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
@@ -26,19 +25,12 @@ final class TaskResultHandler implements RunListener {
     private final TaskDispatcher dispatcher;
     private final TaskSweeper sweeper;
     private final TaskReporter reporter;
-    private final FeatureSwitch keptPayloads;
 
-    TaskResultHandler(
-            TaskLedger ledger,
-            TaskDispatcher dispatcher,
-            TaskSweeper sweeper,
-            TaskReporter reporter,
-            FeatureSwitch keptPayloads) {
+    TaskResultHandler(TaskLedger ledger, TaskDispatcher dispatcher, TaskSweeper sweeper, TaskReporter reporter) {
         this.ledger = ledger;
         this.dispatcher = dispatcher;
         this.sweeper = sweeper;
         this.reporter = reporter;
-        this.keptPayloads = keptPayloads;
     }
 
     @Override
@@ -91,10 +83,7 @@ final class TaskResultHandler implements RunListener {
                 && !ended.execution().cancelAsked()) {
             return notBegun(task, ended.execution(), now);
         } else if (run instanceof RunOutcome.Cancelled || made.cancelRequested()) {
-            boolean keepsPayload = !made.cancelRequested() && task.successor().isEmpty() && keptPayloads.isOn();
-            if (keepsPayload) {
-                keptPayloads.use();
-            }
+            boolean keepsPayload = !made.cancelRequested() && task.successor().isEmpty();
             return task.become(TaskState.CANCELLED, now, counted.withRunCancelled(keepsPayload));
         } else if (ended.repeat()) {
             return task.become(TaskState.SCHEDULED, task.time(), counted.repeated());

@@ -5,7 +5,6 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.TaskGate;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.LeaderTask;
 import io.dkron.core.execution.WorkerClaim;
@@ -42,7 +41,6 @@ final class RefillHandler implements LeaderTask {
     private final ClaimHandler claims;
     private final Writes writes;
     private final TaskGate tasks;
-    private final FeatureSwitch feature;
     private final Map<Worker, Refill> open = new LinkedHashMap<>();
     private final String tokenPrefix;
     private long tokens;
@@ -72,13 +70,11 @@ final class RefillHandler implements LeaderTask {
             ApplicationRegistry applications,
             ClaimHandler claims,
             Writes writes,
-            TaskGate tasks,
-            FeatureSwitch feature) {
+            TaskGate tasks) {
         this.applications = applications;
         this.claims = claims;
         this.writes = writes;
         this.tasks = tasks;
-        this.feature = feature;
         // With the time, since a term can come again after the store was replaced.
         tokenPrefix = "r" + context.fence().term() + "." + context.electedAt().toEpochMilli() + ".";
     }
@@ -128,7 +124,7 @@ final class RefillHandler implements LeaderTask {
     }
 
     private int room(Worker worker, Refill refill) {
-        return feature.isSupported() ? Math.max(0, Math.min(refill.wanted, refill.app.freeSlots(worker))) : 0;
+        return Math.max(0, Math.min(refill.wanted, refill.app.freeSlots(worker)));
     }
 
     private List<RunGrant> grant(Application app, WorkerClaim claim, List<String> runs, Instant now) {
@@ -170,8 +166,7 @@ final class RefillHandler implements LeaderTask {
     }
 
     private void respond(String requestId, List<String> done, List<RunGrant> granted, Optional<Worker> worker) {
-        // An older leader could not repeat a response that was lost, so no token is valid while one may follow.
-        String next = worker.isPresent() && feature.isSupported() ? nextToken(worker.get()) : "";
+        String next = worker.map(this::nextToken).orElse("");
         writes.afterLeadershipConfirmed(
                 new Effect.Answer(requestId, new Outcome.Reply(new WorkerReply.Refilled(done, granted, next))));
         writes.endStep();

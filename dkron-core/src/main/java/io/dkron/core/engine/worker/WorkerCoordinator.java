@@ -14,7 +14,6 @@ import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.run.RunListener;
 import io.dkron.core.engine.run.RunOutcome;
 import io.dkron.core.engine.run.Runs;
-import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
@@ -69,8 +68,7 @@ public final class WorkerCoordinator implements LeaderTask, RunListener {
             ChangeLog changes,
             JobDeclarer declarer,
             RunAdmission admission,
-            TaskGate tasks,
-            FeatureSwitch refilling) {
+            TaskGate tasks) {
         this.context = context;
         this.applications = applications;
         this.timers = timers;
@@ -85,7 +83,7 @@ public final class WorkerCoordinator implements LeaderTask, RunListener {
                 applications, orphans, timers, writes, context.settings().lostAfter());
         claims = new ClaimHandler(applications, jobs, writes, runs.results(), admission, tasks);
         reports = new ReportHandler(applications, runs.reports(), orphans, writes);
-        refills = new RefillHandler(context, applications, claims, writes, tasks, refilling);
+        refills = new RefillHandler(context, applications, claims, writes, tasks);
         deadRuns = new DeadRunHandler(context, applications, jobs, writes, runs.results(), tasks);
         viewer = new ApplicationViewer(applications, deployments, declarer, jobs);
     }

@@ -5,7 +5,6 @@ import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.job.Job;
-import io.dkron.core.job.JobFeatures;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobState;
 import io.dkron.jaxrs.access.Needs;
@@ -16,7 +15,6 @@ import io.dkron.jaxrs.message.PortionedBody;
 import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
-import io.dkron.jaxrs.problem.FeatureCheck;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.backup.BackupFile;
@@ -113,7 +111,6 @@ public class RestoreResource {
                 upload, settings.bytes(Setting.HTTP_MAX_RESTORE), settings.bytes(Setting.HTTP_MAX_BODY));
         BackupDoubts doubts = new BackupDoubts(Offers.of(cluster, settings));
         JobJson.readBackup(body, JobJson.Reading.of(call.dialect(), jobs::exists), body::next, parsed -> {
-            FeatureCheck.require(cluster, JobFeatures.of(parsed.definition()));
             doubts.look(parsed);
             file.add(job(parsed));
             require(restores.holds(file), file);

@@ -6,6 +6,7 @@ import io.dkron.core.access.VerifiedAccess;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberJson;
 import io.dkron.core.cluster.MemberStatus;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.execution.Execution;
@@ -26,7 +27,6 @@ import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemAnswers;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.cluster.ClusterService;
-import io.dkron.server.service.cluster.FeatureStatus;
 import io.dkron.server.service.execution.ExecutionService;
 import io.dkron.server.service.execution.ShownExecutions;
 import io.dkron.server.service.job.HistoryService;
@@ -92,23 +92,23 @@ public class ClusterResource {
                 .build();
     }
 
+    /** The command line of 1.0.0 asks this before it uses many of its options. */
     @GET
     @Needs(Role.READ)
     @Path("features")
     public Response features(@Context HttpServletRequest http) {
-        List<FeatureStatus> features = cluster.features();
-        return Call.of(http).ok(Rendered.json(json -> features(json, features))).build();
+        return Call.of(http).ok(Rendered.json(ClusterResource::writeFeatures)).build();
     }
 
-    private static void features(JsonOut json, List<FeatureStatus> features) {
+    private static void writeFeatures(JsonOut json) {
         json.startArray();
-        for (FeatureStatus feature : features) {
+        for (String feature : StoreFormat.FEATURES_OF_1_0) {
             json.startObject()
-                    .text("name", feature.name())
-                    .text("description", feature.description())
-                    .bool("in_use", feature.inUse())
+                    .text("name", feature)
+                    .text("description", "available on every server") // that command line takes an empty one for a no
+                    .bool("in_use", true)
                     .name("missing_on")
-                    .value(feature.missingOn())
+                    .value(List.of())
                     .endObject();
         }
         json.endArray();

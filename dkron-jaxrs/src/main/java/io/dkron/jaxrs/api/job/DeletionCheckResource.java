@@ -11,8 +11,8 @@ import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
-import io.dkron.jaxrs.problem.CheckAnswers;
 import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.server.service.job.JobService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -25,7 +25,7 @@ import jakarta.ws.rs.core.Response;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Checks the deletion of a job. It is no {@code DELETE} with {@code ?dry_run}, which an older server would carry out. */
+/** Checks the deletion of a job. */
 @Path("v1/jobs/{job}/validate-deletion")
 @ApplicationScoped
 public class DeletionCheckResource {
@@ -50,7 +50,8 @@ public class DeletionCheckResource {
                                         && call.query().flag("ignore_dependents")
                                 ? withoutVisibleDependents(call, name)
                                 : outcome)
-                        .thenApply(outcome -> CheckAnswers.of(call, outcome, Response.noContent())));
+                        .thenApply(outcome ->
+                                outcome.done() ? Response.noContent().build() : OutcomeMapper.of(call, outcome)));
     }
 
     /** The leader checks dependents last, so nothing else is in the way. The caller cannot remove the hidden ones. */

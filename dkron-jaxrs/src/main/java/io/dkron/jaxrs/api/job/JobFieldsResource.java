@@ -50,7 +50,6 @@ public class JobFieldsResource {
                 .bool("advanced", field.isAdvanced());
         json.name("default").value(field.defaultJson());
         json.name("example").value(field.exampleJson());
-        field.feature().ifPresent(feature -> json.text("feature", feature.text()));
         values(json, field.schema()).endObject();
     }
 

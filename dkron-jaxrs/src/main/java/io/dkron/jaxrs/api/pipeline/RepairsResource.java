@@ -4,7 +4,6 @@ import io.dkron.core.access.Role;
 import io.dkron.core.chain.BranchRule;
 import io.dkron.core.engine.Request;
 import io.dkron.core.execution.WorkUnit;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.job.Job;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
@@ -24,10 +23,8 @@ import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
-import io.dkron.jaxrs.problem.FeatureCheck;
 import io.dkron.jaxrs.problem.KnownParameters;
 import io.dkron.jaxrs.problem.ProblemType;
-import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.pipeline.BackfillService;
 import io.dkron.server.service.pipeline.ChainRunService;
@@ -45,7 +42,6 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -72,9 +68,6 @@ public class RepairsResource {
 
     @Inject
     private PipelineChecker pipelines;
-
-    @Inject
-    private ClusterService cluster;
 
     @POST
     @Needs(Role.RUN)
@@ -112,9 +105,6 @@ public class RepairsResource {
                                                             .at()))
                                             .collect(Collectors.joining()))));
         }
-        if (!plan.startedJobs().isEmpty()) { // so that a dry run does not promise what the leader would refuse
-            FeatureCheck.requireSupport(cluster, features(plan, verdicts));
-        }
         RepairView view = new RepairView(plan, addedAndLeft(selected, plan, verdicts), warnings(call, plan, verdicts));
         if (call.query().flag("dry_run")) {
             return CompletableFuture.completedStage(
@@ -137,16 +127,6 @@ public class RepairsResource {
                 - Stream.concat(plan.starts(), plan.follows().stream())
                         .filter(Verdict::isAdded)
                         .count();
-    }
-
-    /** An older leader would give each run its date by today's zone. */
-    private Set<Feature> features(RepairPlan plan, VerdictReader verdicts) {
-        boolean hasOtherZone = plan.resumes().stream()
-                .flatMap(resume -> resume.verdicts().stream())
-                .anyMatch(start -> jobs.find(start.job())
-                        .filter(found -> !start.unit().hasZone(verdicts.zoneOf(found.job())))
-                        .isPresent());
-        return hasOtherZone ? Set.of(Feature.REPAIRS, Feature.OUTCOMES) : Set.of(Feature.REPAIRS);
     }
 
     private List<String> warnings(Call call, RepairPlan plan, VerdictReader verdicts) {

@@ -19,12 +19,9 @@ import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
-import io.dkron.jaxrs.problem.CheckAnswers;
 import io.dkron.jaxrs.problem.Failures;
-import io.dkron.jaxrs.problem.FeatureCheck;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
-import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.job.RecordService;
 import io.dkron.server.service.model.CatalogJob;
@@ -68,9 +65,6 @@ public class PoolsResource {
 
     @Inject
     private JobService jobs;
-
-    @Inject
-    private ClusterService cluster;
 
     @Inject
     private Settings settings;
@@ -157,13 +151,12 @@ public class PoolsResource {
         Call call = Call.of(http);
         Pool pool = read(name, body);
         RecordChange<Pool> change = RecordChange.of(StoredKinds.POOLS, name, Optional.of(pool));
-        FeatureCheck.require(cluster, change.features());
         Response.ResponseBuilder valid = Response.noContent();
         Headers.warn(valid, tooLarge(pool, usage(call)));
         return Failures.answered(
                 call,
                 records.check(Headers.repeatable(call), change)
-                        .thenApply(outcome -> CheckAnswers.of(call, outcome, valid)));
+                        .thenApply(outcome -> outcome.done() ? valid.build() : OutcomeMapper.of(call, outcome)));
     }
 
     @DELETE

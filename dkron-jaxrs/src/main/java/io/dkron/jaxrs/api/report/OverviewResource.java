@@ -241,7 +241,8 @@ public class OverviewResource {
                 .text("store_status", cluster.storeUp() ? "ok" : "away")
                 .bool("raft", cluster.raft().isPresent())
                 .number("spare_servers", spare(cluster.raft().map(RaftOperations::status), cluster.members()));
-        json.name("features_held_by").value(cluster.hold().servers());
+        ClusterService.Format format = cluster.format();
+        json.number("format", format.version()).name("older_servers").value(format.olderServers());
         json.name("clock_offsets").startObject();
         new TreeMap<>(cluster.clockOffsets())
                 .forEach((node, ahead) -> json.number(node, ahead.toMillis() / 1_000.0)); // in seconds, like the metric

@@ -18,14 +18,11 @@ import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
-import io.dkron.jaxrs.problem.CheckAnswers;
 import io.dkron.jaxrs.problem.Failures;
-import io.dkron.jaxrs.problem.FeatureCheck;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.calendar.CalendarReader;
 import io.dkron.server.calendar.HolidayChanges;
-import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.job.RecordService;
 import io.dkron.server.service.model.CatalogJob;
@@ -71,9 +68,6 @@ public class CalendarsResource {
 
     @Inject
     private JobService jobs;
-
-    @Inject
-    private ClusterService cluster;
 
     @Inject
     private Settings settings;
@@ -169,7 +163,7 @@ public class CalendarsResource {
         return Failures.answered(
                 call,
                 records.check(Headers.repeatable(call), change)
-                        .thenApply(outcome -> CheckAnswers.of(call, outcome, valid)));
+                        .thenApply(outcome -> outcome.done() ? valid.build() : OutcomeMapper.of(call, outcome)));
     }
 
     @DELETE
@@ -201,7 +195,6 @@ public class CalendarsResource {
             throw ApiProblem.fields(ProblemType.INVALID_CALENDAR, e.problems());
         }
         WorkCalendar calendar = read.calendar();
-        FeatureCheck.require(cluster, calendar.features());
         records.find(StoredKinds.CALENDARS, name)
                 .filter(stored -> stored.holidays().equals(calendar.holidays()))
                 .flatMap(CalendarsResource::holidayChanges)

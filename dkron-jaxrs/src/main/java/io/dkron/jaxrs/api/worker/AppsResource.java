@@ -74,10 +74,7 @@ public class AppsResource {
                     if (outcome instanceof Outcome.Reply reply) {
                         return response.apply((List<?>) reply.body().get("apps"));
                     }
-                    // A leader that does not know applications has none.
-                    return outcome instanceof Outcome.NeedsUpgrade
-                            ? response.apply(List.of())
-                            : OutcomeMapper.of(call, outcome);
+                    return OutcomeMapper.of(call, outcome);
                 }));
     }
 

@@ -195,8 +195,7 @@ paths:
                   additionalProperties: {type: string}
                   description: >-
                     tags that each job must have which the account saves; an empty object for no limit. Not for admin or work.
-                    dkron_server: any is no such tag, but lets the jobs of a limited editor run on servers;
-                    409 needs-upgrade while an older server is in the cluster
+                    dkron_server: any is no such tag, but lets the jobs of a limited editor run on servers
                 expires_in: {type: string, description: a duration such as 720h; without it the token does not expire}
       responses:
         '201':
@@ -251,8 +250,7 @@ paths:
                   additionalProperties: {type: string}
                   description: >-
                     tags that each job must have which the account saves; an empty object for no limit. Not for admin or work.
-                    dkron_server: any is no such tag, but lets the jobs of a limited editor run on servers;
-                    409 needs-upgrade while an older server is in the cluster
+                    dkron_server: any is no such tag, but lets the jobs of a limited editor run on servers
       responses:
         '204': {description: stored}
         default: {$ref: '#/components/responses/Problem'}

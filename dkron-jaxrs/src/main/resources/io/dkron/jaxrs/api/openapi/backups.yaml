@@ -62,8 +62,7 @@ paths:
           in: query
           schema: {type: string}
           description: >-
-            suspend all jobs and hold all notifications until that suspension is ended. A server that does not list the
-            feature suspended-restore ignores this
+            suspend all jobs and hold all notifications until that suspension is ended.
         - $ref: '#/components/parameters/DryRun'
       requestBody:
         required: true

@@ -2,7 +2,8 @@ paths:
   /v1/features:
     get:
       operationId: features
-      summary: The features of the servers, and which of them are in use
+      summary: The features of release 1.0.0, which every server has; for the command line of that release
+      deprecated: true
       x-role: read
       parameters:
         - $ref: '#/components/parameters/Pretty'
@@ -18,16 +19,9 @@ paths:
                   required: [name, description, in_use, missing_on]
                   properties:
                     name: {type: string}
-                    description: {type: string, description: empty for a feature of a later version}
-                    in_use:
-                      type: boolean
-                      description: whether it was ever used; then only servers that have it may lead
-                    missing_on:
-                      type: array
-                      items: {type: string}
-                      description: >-
-                        the servers that lack it, also those that are down; while there are any, using it gets 409
-                        needs-upgrade
+                    description: {type: string}
+                    in_use: {type: boolean, description: always true}
+                    missing_on: {type: array, items: {type: string}, description: always empty}
         default: {$ref: '#/components/responses/Problem'}
 
   /v1/isleader:

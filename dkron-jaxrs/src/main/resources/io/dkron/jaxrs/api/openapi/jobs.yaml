@@ -511,7 +511,6 @@ components:
         advanced: {type: boolean, description: few jobs need it}
         default: {nullable: true, description: 'null for an empty map, list or time'}
         example: {description: a valid value}
-        feature: {type: string, description: what all servers must support before the field is set}
         type: {type: string, enum: [string, boolean, integer, number, object, array]}
         format: {type: string, description: 'what the value means, such as duration or calendar; more may be added'}
         limits:

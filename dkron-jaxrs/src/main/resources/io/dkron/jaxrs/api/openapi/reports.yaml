@@ -107,10 +107,11 @@ paths:
                       store: {type: string}
                       store_status: {type: string, enum: [ok, away]}
                       raft: {type: boolean, description: whether /v1/raft exists}
-                      features_held_by:
+                      format: {type: integer, description: the format version of the stored data}
+                      older_servers:
                         type: array
                         items: {type: string}
-                        description: the servers with the setting hold-features
+                        description: the servers with an older format than the one that answers, also those that are down
                       spare_servers:
                         type: integer
                         description: >-

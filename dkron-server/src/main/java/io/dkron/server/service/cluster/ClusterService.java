@@ -3,8 +3,6 @@ package io.dkron.server.service.cluster;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.cluster.TargetSelector;
-import io.dkron.core.feature.Feature;
-import io.dkron.core.feature.FeatureHold;
 import io.dkron.raft.RaftOperations;
 import java.time.Duration;
 import java.util.List;
@@ -43,16 +41,7 @@ public final class ClusterService {
         /** The processors of this node, ordered by name. */
         List<Installed> processors();
 
-        /** See {@link ClusterService#serversWithout}. */
-        List<String> serversWithout(Feature feature);
-
-        FeatureHold hold();
-
-        /** Why {@code hold-features} keeps the feature from being used; empty if it does not. */
-        Optional<String> whyHeld(Feature feature);
-
-        /** See {@link ClusterService#features}. */
-        List<FeatureStatus> features();
+        Format format();
 
         /**
          * How far the clocks of other servers are ahead of this node's, by node name; negative if they are behind. Only
@@ -134,23 +123,16 @@ public final class ClusterService {
         return view.processors();
     }
 
-    /** The names of the servers that lack the feature, sorted; includes servers that are down and may come back. */
-    public List<String> serversWithout(Feature feature) {
-        return view.serversWithout(feature);
-    }
+    /**
+     * The state of an upgrade.
+     *
+     * @param version of the stored data; 0 until this server has read them
+     * @param olderServers those with an older format than this server, sorted; also those that are down
+     */
+    public record Format(int version, List<String> olderServers) {}
 
-    public FeatureHold hold() {
-        return view.hold();
-    }
-
-    /** See {@link View#whyHeld}. */
-    public Optional<String> whyHeld(Feature feature) {
-        return view.whyHeld(feature);
-    }
-
-    /** All features that a server has or that the cluster uses, ordered by name. */
-    public List<FeatureStatus> features() {
-        return view.features();
+    public Format format() {
+        return view.format();
     }
 
     /** How far the clocks of other servers are ahead of this node's, by node name; only those measured recently. */

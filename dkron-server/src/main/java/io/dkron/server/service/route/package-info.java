@@ -1,2 +1,2 @@
-/** The way of a request to the leader, with its deadline and the check of features. */
+/** The way of a request to the leader, with its deadline. */
 package io.dkron.server.service.route;

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
-import io.dkron.core.feature.Feature;
-import io.dkron.core.feature.FeatureHold;
 import io.dkron.raft.RaftOperations;
 import io.dkron.server.service.cluster.ClusterService.ForgetAnswer;
 import io.dkron.server.service.cluster.ClusterService.LeaveAnswer;
@@ -67,28 +65,13 @@ class ClusterServiceTest {
         }
 
         @Override
-        public List<FeatureStatus> features() {
-            return List.of();
-        }
-
-        @Override
         public List<Member> outlook() {
             return members();
         }
 
         @Override
-        public FeatureHold hold() {
-            return FeatureHold.NONE;
-        }
-
-        @Override
-        public Optional<String> whyHeld(Feature feature) {
-            return Optional.empty();
-        }
-
-        @Override
-        public List<String> serversWithout(Feature feature) {
-            return List.of();
+        public ClusterService.Format format() {
+            return new ClusterService.Format(0, List.of());
         }
 
         @Override
