@@ -51,11 +51,8 @@ public final class RpcClients implements AutoCloseable {
     private Optional<MultiThreadIoEventLoopGroup> loop = Optional.empty();
     private boolean closed;
 
-    /**
-     * @param clear to a member that cannot be asked by TLS though there is a key, since its version is older
-     * @param keyed whether this node had its key when the connection was made
-     */
-    private record Connection(ManagedChannel channel, boolean clear, boolean keyed) {}
+    /** @param keyed whether this node had its key when the connection was made */
+    private record Connection(ManagedChannel channel, boolean keyed) {}
 
     /** Without encryption. @param executor runs what follows an answer */
     public RpcClients(Executor executor) {
@@ -83,17 +80,16 @@ public final class RpcClients implements AutoCloseable {
         if (closed) {
             throw new IllegalStateException("the node stops");
         }
-        boolean clear = security.byKey().filter(key -> key.isOlder(address)).isPresent();
         boolean keyed = security.hasKey();
         Connection known = connections.get(address);
-        if (known != null && known.clear() == clear && known.keyed() == keyed && usable(known.channel())) {
+        if (known != null && known.keyed() == keyed && usable(known.channel())) {
             return known.channel();
         }
         if (known != null) {
             known.channel().shutdown(); // calls under way may end
         }
-        ManagedChannel fresh = open(address, clear);
-        connections.put(address, new Connection(fresh, clear, keyed));
+        ManagedChannel fresh = open(address);
+        connections.put(address, new Connection(fresh, keyed));
         return fresh;
     }
 
@@ -119,7 +115,7 @@ public final class RpcClients implements AutoCloseable {
         }
     }
 
-    private ManagedChannel open(InetSocketAddress address, boolean clear) {
+    private ManagedChannel open(InetSocketAddress address) {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address)
                 .channelType(NioSocketChannel.class)
                 .eventLoopGroup(loop())
@@ -131,13 +127,11 @@ public final class RpcClients implements AutoCloseable {
                 .keepAliveWithoutCalls(true)
                 .disableRetry() // the caller decides what may be sent twice
                 .intercept(new DefaultDeadline(), Tokens.refusalsLogged(address));
-        if (clear || security.byKey().isEmpty()) { // else the connection itself proves the key
-            security.token().ifPresent(token -> builder.intercept(Tokens.shown(token)));
-        } else {
-            ClusterTls key = security.byKey().get();
-            builder.intercept(new CalleeProof((connection, method) -> key.mayAnswer(address, connection, method)));
-        }
-        if (tls.isPresent() && !clear) {
+        security.token().ifPresent(token -> builder.intercept(Tokens.shown(token)));
+        security.byKey()
+                .ifPresent(key -> builder.intercept(
+                        new CalleeProof((connection, method) -> key.mayAnswer(address, connection, method))));
+        if (tls.isPresent()) {
             builder.sslContext(tls.get());
         } else {
             builder.usePlaintext();
@@ -156,10 +150,10 @@ public final class RpcClients implements AutoCloseable {
         }
     }
 
-    /** Takes over who is in the cluster now: closes connections to those that left, and learns who speaks TLS. */
+    /** Takes over who is in the cluster now: closes connections to those that left, and learns who claims to be a server. */
     public void follow(Peers peers) {
         List<Peer> all = peers.all();
-        security.byKey().ifPresent(key -> key.follow(peers.self(), all));
+        security.byKey().ifPresent(key -> key.claims().follow(all));
         Set<InetSocketAddress> present = all.stream()
                 .map(Peer::member)
                 .filter(Member::present)

@@ -7,7 +7,6 @@ import io.dkron.core.config.AgentKey;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -23,24 +22,19 @@ import java.util.stream.Stream;
  */
 public final class RpcSecurity {
     /** No encryption, and every call is accepted. */
-    public static final RpcSecurity NONE = new RpcSecurity(Optional.empty(), "", Optional.empty(), false);
+    public static final RpcSecurity NONE = new RpcSecurity(Optional.empty(), "", false);
 
     /** Separates the token from what else is derived from the same key. */
     private static final String TOKEN = "dkron rpc token 1";
 
-    /** In the data directory. */
-    private static final String MARK = "rpc-encrypted";
-
     private final Optional<TlsFiles> files;
-    private final Optional<Path> mark;
     private final boolean mayAdopt;
     private final List<Consumer<ClusterTls>> waiting = new ArrayList<>();
     private volatile Optional<ClusterTls> byKey = Optional.empty();
     private volatile Optional<String> token = Optional.empty();
 
-    private RpcSecurity(Optional<TlsFiles> files, String encrypt, Optional<Path> mark, boolean mayAdopt) {
+    private RpcSecurity(Optional<TlsFiles> files, String encrypt, boolean mayAdopt) {
         this.files = Objects.requireNonNull(files, "files");
-        this.mark = mark;
         this.mayAdopt = mayAdopt && encrypt.isEmpty();
         if (!encrypt.isEmpty()) {
             use(encrypt);
@@ -48,13 +42,12 @@ public final class RpcSecurity {
     }
 
     private void use(String key) {
-        if (!AgentKey.isMeant(key)) {
-            token = Optional.of(token(key));
-        }
         if (files.isEmpty()) {
-            ClusterTls tls = new ClusterTls(key, mark);
+            ClusterTls tls = new ClusterTls(key);
             waiting.forEach(callback -> callback.accept(tls));
             byKey = Optional.of(tls);
+        } else if (!AgentKey.isMeant(key)) {
+            token = Optional.of(token(key));
         }
     }
 
@@ -96,14 +89,17 @@ public final class RpcSecurity {
     }
 
     /**
-     * Sent with each call and demanded of each call, unless both sides prove a key by TLS. An agent key has none. Without
-     * token and key, every call is accepted.
+     * Proves the cluster key in each call if TLS uses certificates from files, which say nothing about that key. Empty without
+     * such files, so it is never sent in clear text.
      */
     Optional<String> token() {
         return token;
     }
 
-    /** What a node with these settings tells others by gossip: {@link Peer#RPC_TLS}, if it speaks TLS. */
+    /**
+     * What a node with these settings tells others by gossip: {@link Peer#RPC_TLS}, if it speaks TLS. Nodes of 1.0.0 call a member
+     * without this attribute in clear text.
+     */
     public static Map<String, String> attributes(Settings settings) {
         if (settings.path(Setting.CERT_FILE).isPresent()) {
             return Map.of(Peer.RPC_TLS, "certificate");
@@ -116,7 +112,7 @@ public final class RpcSecurity {
     }
 
     /**
-     * For a node: TLS with {@code cert-file}, a token with {@code encrypt}.
+     * For a node, from {@code cert-file} and {@code encrypt}.
      *
      * @throws java.io.UncheckedIOException when a file cannot be used
      */
@@ -127,16 +123,12 @@ public final class RpcSecurity {
                         settings.path(Setting.KEY_FILE),
                         settings.path(Setting.TRUSTED_CA_FILE),
                         settings.bool(Setting.CLIENT_CERT_AUTH))));
-        return new RpcSecurity(
-                tls,
-                OwnKey.orEncrypt(settings),
-                settings.path(Setting.DATA_DIR).map(data -> data.resolve(MARK)),
-                OwnKey.appliesTo(settings));
+        return new RpcSecurity(tls, OwnKey.orEncrypt(settings), OwnKey.appliesTo(settings));
     }
 
     /** @param encrypt the cluster's key in base64, or an agent key; empty for none */
     public static RpcSecurity of(Optional<TlsFiles> tls, String encrypt) {
-        return new RpcSecurity(tls, encrypt, Optional.empty(), false);
+        return new RpcSecurity(tls, encrypt, false);
     }
 
     /** Whether a call failed because the other node does not speak TLS; nothing was sent then. */

@@ -82,7 +82,7 @@ public final class RpcServer implements AutoCloseable {
 
     private static NettyServerBuilder builder(InetSocketAddress address, RpcSecurity security) {
         if (security.mayUseTlsByKey()) {
-            return NettyServerBuilder.forAddress(address, TlsOrClear.credentials(security));
+            return NettyServerBuilder.forAddress(address, KeyNegotiator.credentials(security));
         }
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
         security.files().ifPresent(files -> builder.sslContext(files.server()));

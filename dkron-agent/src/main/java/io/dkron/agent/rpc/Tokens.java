@@ -26,7 +26,7 @@ import java.security.MessageDigest;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
 
-/** Sends the cluster's token with each call, and refuses calls without it. */
+/** Refuses calls that do not prove the cluster key, by their TLS connection or by {@link RpcSecurity#token}. */
 final class Tokens {
     private static final Logger LOG = System.getLogger(Tokens.class.getName());
     private static final Metadata.Key<String> KEY = Metadata.Key.of("dkron-token", Metadata.ASCII_STRING_MARSHALLER);
@@ -67,28 +67,25 @@ final class Tokens {
         };
     }
 
-    /**
-     * For a server. With TLS by a key, encrypted calls have proved that key, and clear ones are for older nodes. An agent key has
-     * no token, and refuses those.
-     */
+    /** For a server. */
     static ServerInterceptor checked(RpcSecurity security) {
         return new ServerInterceptor() {
             @Override
             public <Q, A> ServerCall.Listener<Q> interceptCall(
                     ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-                if (!security.hasKey()) {
-                    return next.startCall(call, headers);
-                }
-                Optional<String> token = security.token();
                 Optional<ClusterTls> key = security.byKey();
-                SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-                if (key.isPresent() && session != null) {
+                if (key.isPresent()) {
+                    SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+                    if (session == null) { // the connection was opened before this server adopted its key
+                        return refuse(call, "no encryption", "give the caller a key of this cluster");
+                    }
                     return key.get().mayCall(session, call.getMethodDescriptor())
                             ? next.startCall(call, headers)
                             : refuse(call, "an agent key", "this call needs the cluster key");
                 }
+                Optional<String> token = security.token();
                 if (token.isEmpty()) {
-                    return refuse(call, "no encryption", "upgrade the caller, or give it a key of this cluster");
+                    return next.startCall(call, headers);
                 }
                 byte[] expected = token.get().getBytes(StandardCharsets.US_ASCII);
                 String shown = headers.get(KEY);
@@ -96,9 +93,6 @@ final class Tokens {
                 if (shown == null || !MessageDigest.isEqual(shown.getBytes(StandardCharsets.US_ASCII), expected)) {
                     String why = shown == null ? "no token" : "a wrong token";
                     return refuse(call, why, "this node and the caller need the same value of encrypt");
-                }
-                if (key.isPresent() && !key.get().answersClear()) {
-                    return refuse(call, "no encryption", "all members encrypt RPC; upgrade the caller");
                 }
                 return next.startCall(call, headers);
             }
@@ -159,8 +153,7 @@ final class Tokens {
                 }
                 if (cause instanceof NotSslRecordException) {
                     return Status.UNAUTHENTICATED
-                            .withDescription(
-                                    "the other node does not encrypt RPC: it has no cluster key, or an older version")
+                            .withDescription("the other node does not encrypt RPC: it has no cluster key")
                             .withCause(status.getCause());
                 }
             }

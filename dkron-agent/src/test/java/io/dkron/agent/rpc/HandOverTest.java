@@ -146,7 +146,7 @@ class HandOverTest {
     }
 
     @Test
-    void p11AMemberThatRefusesTheTokenHasSeenNothing() {
+    void p11AMemberThatDemandsAKeyHasSeenNothing() {
         Accepting agent = new Accepting();
         RpcServer server = server(agent, 0, RpcSecurity.of(Optional.empty(), "MDEyMzQ1Njc4OWFiY2RlZg=="));
         assertThat(failure(server.port()).handedOver()).isFalse();

@@ -9,6 +9,8 @@ import io.dkron.agent.rpc.proto.ReportRequest;
 import io.dkron.agent.rpc.proto.ServerGrpc;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
+import io.dkron.core.config.SettingSource;
+import io.dkron.core.config.Settings;
 import io.dkron.core.testing.Overheard;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -113,18 +115,31 @@ class RpcSecurityTest {
         InetSocketAddress server = server(key(KEY));
         assertThat(call(key(KEY), server)).isEqualTo(Status.Code.OK);
         assertThat(call(key(OTHER_KEY), server)).isEqualTo(Status.Code.UNAUTHENTICATED);
-        assertThat(call(RpcSecurity.NONE, server)).isEqualTo(Status.Code.UNAUTHENTICATED);
+        assertThat(call(RpcSecurity.NONE, server)).as("in clear text").isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(served).as("calls that reached the service").hasValue(1);
+    }
+
+    private static RpcSecurity certificateAnd(String key) {
+        return RpcSecurity.of(tls(Optional.of("node"), "ca.pem", false).files(), key);
+    }
+
+    @Test
+    void withCertificatesFromFilesATokenProvesTheKey() {
+        InetSocketAddress server = server(certificateAnd(KEY));
+        assertThat(call(certificateAnd(KEY), server)).isEqualTo(Status.Code.OK);
+        assertThat(call(certificateAnd(OTHER_KEY), server)).isEqualTo(Status.Code.UNAUTHENTICATED);
+        assertThat(call(certificateAnd(""), server)).isEqualTo(Status.Code.UNAUTHENTICATED);
+        assertThat(served).hasValue(1);
     }
 
     @Test
     void theTokenDoesNotTellTheKeyAndIsNeverPrinted() {
-        String token = key(KEY).token().orElseThrow();
+        String token = certificateAnd(KEY).token().orElseThrow();
         assertThat(token)
                 .isNotEqualTo(KEY)
                 .hasSizeGreaterThan(40)
-                .isEqualTo(key(KEY).token().orElseThrow());
-        assertThat(key(KEY).toString()).doesNotContain(token).doesNotContain(KEY);
+                .isEqualTo(certificateAnd(KEY).token().orElseThrow());
+        assertThat(certificateAnd(KEY).toString()).doesNotContain(token).doesNotContain(KEY);
     }
 
     private Overheard wayTo(InetSocketAddress server) throws IOException {
@@ -133,12 +148,12 @@ class RpcSecurityTest {
         return way;
     }
 
-    /** What a caller with the key sends for a report from a node of that name; older = as to a server before TLS. */
-    private String sent(InetSocketAddress server, boolean older) throws IOException {
-        Overheard way = wayTo(server);
-        try (RpcClients clients = new RpcClients(workers, key(KEY))) {
-            clients.follow(new KnownPeers(
-                    peer("self", 1, true), peer("other", way.address().getPort(), !older)));
+    /** The bytes of a report to a member that does not announce TLS in gossip. */
+    private String sent(RpcSecurity security) throws IOException {
+        Overheard way = wayTo(server(security));
+        try (RpcClients clients = new RpcClients(workers, security)) {
+            clients.follow(
+                    new KnownPeers(peer("self", 1), peer("other", way.address().getPort())));
             ServerGrpc.newBlockingStub(clients.channel(way.address()))
                     .withDeadlineAfter(10, TimeUnit.SECONDS)
                     .report(ReportRequest.newBuilder().setNode("overheard-name").build());
@@ -147,14 +162,9 @@ class RpcSecurityTest {
     }
 
     @Test
-    void withAKeyNeitherTokenNorCallsAreReadableOnTheWay() throws IOException {
-        String token = key(KEY).token().orElseThrow();
-        InetSocketAddress server = server(key(KEY));
-        assertThat(sent(server, false)).isNotEmpty().doesNotContain(token).doesNotContain("overheard-name");
-        assertThat(sent(server, true))
-                .as("this test hears what is clear")
-                .contains("PRI * HTTP/2.0")
-                .contains("overheard-name");
+    void withAKeyCallsAreEncryptedWhateverGossipSays() throws IOException {
+        assertThat(sent(key(KEY))).isNotEmpty().doesNotContain("PRI * HTTP/2.0", "overheard-name");
+        assertThat(sent(RpcSecurity.NONE)).as("without a key").contains("PRI * HTTP/2.0", "overheard-name");
         assertThat(served).hasValue(2);
     }
 
@@ -162,47 +172,34 @@ class RpcSecurityTest {
     void aStrangerOnAMembersPortLearnsNothing() throws IOException {
         Overheard way = wayTo(server(RpcSecurity.NONE));
         assertThat(call(key(KEY), way.address())).isEqualTo(Status.Code.UNAUTHENTICATED);
-        assertThat(way.text()).doesNotContain(key(KEY).token().orElseThrow()).doesNotContain("dkron-token");
+        assertThat(way.text()).doesNotContain("PRI * HTTP/2.0", "dkron-token");
         assertThat(served).hasValue(0);
     }
 
-    /** A node's own security is shared by its server and its clients, which follow gossip. */
     @Test
-    void theTokenCountsOnlyWhileAMemberIsOlder() {
-        RpcSecurity security = key(KEY);
+    void aServerThatAdoptsAKeyRefusesClearTextOnOpenAndNewConnections() {
+        RpcSecurity security = RpcSecurity.from(Settings.from(List.of(SettingSource.environment(
+                        Map.of("DKRON_SERVER", "true", "DKRON_DATA_DIR", directory.toString()))))
+                .orThrow());
         InetSocketAddress server = server(security);
         try (RpcClients own = new RpcClients(workers, security);
-                RpcClients old = new RpcClients(workers, key(KEY))) {
-            old.follow(new KnownPeers(peer("old", 1, false), peer("new", server.getPort(), false)));
-            assertThat(call(old.channel(server))).as("no other is known").isEqualTo(Status.Code.OK);
-            own.follow(new KnownPeers(peer("new", 2, true), peer("old", 1, false)));
-            assertThat(call(old.channel(server))).as("one is older").isEqualTo(Status.Code.OK);
-            own.follow(new KnownPeers(peer("new", 2, true), peer("old", 1, true)));
-            assertThat(call(old.channel(server))).as("all are new").isEqualTo(Status.Code.UNAUTHENTICATED);
-            old.follow(new KnownPeers(peer("old", 1, true), peer("new", server.getPort(), true)));
-            assertThat(call(old.channel(server))).as("upgraded too").isEqualTo(Status.Code.OK);
+                RpcClients keyless = new RpcClients(workers)) {
+            ManagedChannel opened = keyless.channel(server);
+            assertThat(call(opened)).isEqualTo(Status.Code.OK);
+            assertThat(call(own.channel(server))).isEqualTo(Status.Code.OK);
+
+            security.adopt(KEY);
+
+            assertThat(call(opened)).isEqualTo(Status.Code.UNAUTHENTICATED);
+            assertThat(call(RpcSecurity.NONE, server)).isEqualTo(Status.Code.UNAVAILABLE);
+            assertThat(call(own.channel(server))).isEqualTo(Status.Code.OK);
+            assertThat(call(key(KEY), server)).isEqualTo(Status.Code.OK);
         }
     }
 
-    @Test
-    void theAddressOfAnOldNodeThatIsGoneMayBelongToANewOne() {
-        RpcSecurity security = key(KEY);
-        InetSocketAddress server = server(security);
-        Peer old = peer("old", server.getPort(), false);
-        try (RpcClients own = new RpcClients(workers, security);
-                RpcClients caller = new RpcClients(workers, key(KEY))) {
-            own.follow(new KnownPeers(peer("new", 2, true), peer("caller", 1, true))); // clear calls are refused now
-            caller.follow(new KnownPeers(
-                    peer("caller", 1, true),
-                    old.with(old.member().in(MemberStatus.FAILED)),
-                    peer("new", server.getPort(), true)));
-            assertThat(call(caller.channel(server))).isEqualTo(Status.Code.OK);
-        }
-    }
-
-    private static Peer peer(String name, int rpcPort, boolean tls) {
+    private static Peer peer(String name, int rpcPort) {
         Member member = new Member(name, name, "127.0.0.1", 1, rpcPort, true, new TreeMap<>(), MemberStatus.ALIVE, "");
-        return new Peer(member, 1, Optional.empty(), new TreeMap<>(tls ? Map.of(Peer.RPC_TLS, "key") : Map.of()));
+        return new Peer(member, 1, Optional.empty(), new TreeMap<>());
     }
 
     @Test

@@ -210,16 +210,17 @@ final class RpcTarget {
         String detail = status.getDescription() == null
                 ? ""
                 : ": " + status.getDescription().lines().findFirst().orElse("");
+        String keyAdvice = given(encrypt, "DKRON_ENCRYPT").isPresent()
+                ? ""
+                : "; set the cluster's key with --encrypt or DKRON_ENCRYPT, or run this as the server's user: "
+                        + command + " --data-dir DIRECTORY";
         return switch (status.getCode()) {
-            case UNAUTHENTICATED, PERMISSION_DENIED ->
-                "refused the call" + detail
-                        + (given(encrypt, "DKRON_ENCRYPT").isPresent()
-                                ? ""
-                                : "; set the cluster's key with --encrypt or DKRON_ENCRYPT, or run this as the server's user: "
-                                        + command + " --data-dir DIRECTORY");
-            case UNIMPLEMENTED -> "does not support this call; it is an agent, or an older version";
+            case UNAUTHENTICATED, PERMISSION_DENIED -> "refused the call" + detail + keyAdvice;
+            case UNIMPLEMENTED -> "does not support this call; it is an agent";
             case DEADLINE_EXCEEDED -> "did not answer in time";
-            case UNAVAILABLE -> "closed the connection" + detail + "; does it require TLS (--trusted-ca-file)?";
+            // A node with a key or a certificate closes a connection that does not begin with TLS.
+            case UNAVAILABLE ->
+                "closed the connection" + detail + keyAdvice + "; if the node has a certificate, set --trusted-ca-file";
             default -> "failed" + detail;
         };
     }

@@ -151,7 +151,7 @@ class RaftCommandTest {
                 .as(err.toString())
                 .isZero();
         assertThat(run(List.of(group), asked, "raft", "list-peers")).isEqualTo(1);
-        assertThat(err.toString()).contains("refused the call", "--encrypt");
+        assertThat(err.toString()).contains("closed the connection", "--encrypt");
         assertThat(run(1, "raft", "list-peers", "--encrypt=c2hvcnQ=")).isEqualTo(1);
         assertThat(err.toString()).contains("--encrypt: must be 16, 24 or 32 bytes in base64");
         assertThat(run(1, "raft", "list-peers", "--trusted-ca-file=/nowhere/ca.pem"))

@@ -170,7 +170,7 @@ class ClosedPortsIT {
     private void assertClosed() {
         Command.Outcome leave = call("leave", "--data-dir=" + base);
         assertThat(leave.ok()).isFalse();
-        assertThat(leave.output()).contains("refused the call", "dkron leave --data-dir");
+        assertThat(leave.output()).contains("closed the connection", "dkron leave --data-dir");
         assertThat(call("raft", "list-peers", "--data-dir=" + base.resolve("s1"))
                         .output())
                 .contains("leader");
