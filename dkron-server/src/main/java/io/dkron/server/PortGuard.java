@@ -113,7 +113,7 @@ final class PortGuard {
         }
     }
 
-    /** Without the attribute, nodes that join would take this one for an old release, and call it unencrypted. */
+    /** Without the attribute, nodes of 1.0.0 that join would call this one in clear text. */
     private void announce() {
         if (gossips && !attributes.isEmpty()) {
             peers.update(self -> {

@@ -43,7 +43,7 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
     /** Attribute of a node that runs tasks. Not a tag, since users can give an older node any tag. */
     public static final String TASKS = "tasks";
 
-    /** Attribute of a node whose RPC port speaks TLS; older versions lack it, and also nodes without key or certificate. */
+    /** Attribute of a node whose RPC port speaks TLS. Only nodes of 1.0.0 read it: they call others in clear text. */
     public static final String RPC_TLS = "rpc-tls";
     /** Value of {@link #RPC_TLS} for a node that has an agent key in place of the cluster's. */
     public static final String AGENT_KEY = "agent-key";
