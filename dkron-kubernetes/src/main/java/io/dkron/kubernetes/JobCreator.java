@@ -46,9 +46,6 @@ final class JobCreator {
                     .map(problem -> problem.field() + " " + problem.message())
                     .collect(Collectors.joining("; ")));
         }
-        if (!order.variables().run().containsKey(KubernetesPolicy.CHECKED)) {
-            throw RunEndedException.notStarted("the leader's version does not know this executor; upgrade all servers");
-        }
         Optional<Problem> denied = policy.denied(order.config(), scope -> true); // the leader has checked the scopes
         if (denied.isPresent()) {
             throw RunEndedException.notStarted(

@@ -180,7 +180,7 @@ record JobFactory(RunOrder order, KubernetesConfig config, Duration killGrace, O
         Map<String, EnvVar> all = new LinkedHashMap<>();
         BiConsumer<String, String> set = (name, value) -> all.put(name, new EnvVar(name, literal(value), null));
         order.variables().environment().forEach(set);
-        all.remove(KubernetesPolicy.CHECKED);
+        all.remove(KubernetesPolicy.CHECKED); // the leader sets it for agents of 1.0.0
         traceParent.ifPresent(span -> set.accept("TRACEPARENT", span));
         if (order.variables().isTask()) {
             set.accept(RunVariables.PAYLOAD, PAYLOAD_FILE);

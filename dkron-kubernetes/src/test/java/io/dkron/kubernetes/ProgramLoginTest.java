@@ -307,7 +307,7 @@ class ProgramLoginTest extends ConnectionFixture {
                 "",
                 Optional.empty(),
                 SecretValues.NONE,
-                RunVariables.NONE.with(KubernetesPolicy.CHECKED, "true"));
+                RunVariables.NONE);
         return executor.get().start(new WaitingRun(order, folder));
     }
 

@@ -68,16 +68,13 @@ final class JournalRecords {
         return record(NUMBER, out -> out.writeLong(last));
     }
 
-    /**
-     * Older versions stop reading before the variables. If the run needs them, those versions find a deadline that has passed:
-     * they follow its process, but do not start it. The same holds for versions that stop before the payload of a task.
-     */
+    /** The deadline is repeated before the variables and before the payload, and a reader takes the last one. */
     static byte[] accepted(AcceptedRun run) {
         RunOrder order = run.order();
         return record(keeps(run) ? ACCEPTED_KEEPING : ACCEPTED, out -> {
-            write(out, order.variables().required() ? with(run, order.until(Instant.EPOCH)) : run);
+            write(out, run);
             if (!order.variables().equals(RunVariables.NONE)) {
-                ValueCodec.write(out, order.variables().isTask() ? Instant.EPOCH : order.deadline());
+                ValueCodec.write(out, order.deadline());
                 ValueCodec.write(out, order.variables());
             }
             if (order.variables().isTask()) {

@@ -137,7 +137,7 @@ final class ValueCodec {
         out.writeLong(report.output().size());
         out.writeInt(report.output().bytes().length);
         out.write(report.output().bytes());
-        // Older nodes stop reading before one of the following values, and have not written them.
+        // Records of previews end before one of the following values.
         text(out, report.lost());
         text(out, report.termination().reasonText());
         OptionalInt exitCode = report.termination().exitCode();

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks this node's disks and certificates, and announces its warnings as gossip attributes. So every server knows the
- * warnings of all nodes without asking them, also without a leader. Older versions pass the attributes on unread.
+ * warnings of all nodes without asking them, also without a leader.
  */
 public final class NodeWarningChecker implements Runnable {
     public static final Duration INTERVAL = Duration.ofSeconds(30);

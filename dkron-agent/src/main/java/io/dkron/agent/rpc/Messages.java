@@ -26,20 +26,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Converts domain values to messages and back. Throws IllegalArgumentException for malformed messages. */
 public final class Messages {
-    /**
-     * Follows the name of an executor where an order has secrets. Members of versions that know none have no such executor: they
-     * fail the run, and this is part of the reason.
-     */
-    private static final String WITH_SECRETS = " with secrets (this node needs a newer version)";
-
-    /** Likewise, where a run needs its variables. It precedes the suffix for secrets. */
-    private static final String WITH_VARIABLES = " with run variables (this node needs a newer version)";
-
-    /** Likewise, for a task. It precedes both. */
-    private static final String WITH_TASK = " with a task (this node needs a newer version)";
+    /** A leader of 1.0.0 appends these remarks to the name of the executor. */
+    private static final Pattern EXECUTOR_REMARK =
+            Pattern.compile(" with (a task|run variables|secrets) \\(this node needs a newer version\\)");
 
     private Messages() {}
 
@@ -95,26 +88,10 @@ public final class Messages {
                 .upstream()
                 .forEach((job, result) -> message.putUpstream(
                         job, Values.newBuilder().putAllValues(result).build()));
-        if (variables.isTask()) {
-            message.setExecutor(order.executor() + WITH_TASK).setPayload(variables.payload());
-        }
-        if (variables.required()) {
-            message.setExecutor(message.getExecutor() + WITH_VARIABLES);
-        }
-        if (!order.secrets().isNone()) {
-            message.setExecutor(message.getExecutor() + WITH_SECRETS)
-                    .putAllSecrets(order.secrets().byName())
-                    .setSecretsTrouble(order.secrets().trouble());
-        }
-        return message.build();
-    }
-
-    private static String executor(Order message) {
-        return without(WITH_TASK, without(WITH_VARIABLES, without(WITH_SECRETS, message.getExecutor())));
-    }
-
-    private static String without(String suffix, String name) {
-        return name.endsWith(suffix) ? name.substring(0, name.length() - suffix.length()) : name;
+        return message.setPayload(variables.payload())
+                .putAllSecrets(order.secrets().byName())
+                .setSecretsTrouble(order.secrets().trouble())
+                .build();
     }
 
     private static RunVariables variables(Order message) {
@@ -124,7 +101,7 @@ public final class Messages {
                 new TreeMap<>(message.getVariablesMap()),
                 new TreeMap<>(message.getParamsMap()),
                 upstream,
-                message.getExecutor().contains(WITH_VARIABLES),
+                false,
                 message.getPayload());
     }
 
@@ -143,7 +120,7 @@ public final class Messages {
                 key(message.getKey()),
                 new JobName(message.getJob()),
                 message.getGroup(),
-                executor(message),
+                EXECUTOR_REMARK.matcher(message.getExecutor()).replaceAll(""),
                 new TreeMap<>(message.getConfigMap()),
                 message.hasTimeout()
                         ? Optional.of(Duration.ofSeconds(

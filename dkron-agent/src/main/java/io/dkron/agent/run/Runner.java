@@ -150,7 +150,7 @@ public final class Runner implements Agent {
 
     /** More open runs than a machine can start would take memory without end, here and on the leader. */
     private RunAnswer full(RunOrder order) {
-        if (settings.mostRuns() == 0) { // an older leader selects such a node like any other
+        if (settings.mostRuns() == 0) {
             return RunAnswer.refused(order.key(), "it runs no jobs (setting run-jobs)");
         }
         return RunAnswer.refused(

@@ -148,9 +148,8 @@ class SecretRunTest {
     }
 
     @Test
-    void aMemberOfAnOlderVersionHasNoSuchExecutor() {
+    void secretsReachTheMemberButAreNeverPrinted() {
         RunOrder order = order("true", "A=db", Map.of("db", "hunter22"));
-        assertThat(Messages.of(order).getExecutor()).isEqualTo("shell with secrets (this node needs a newer version)");
         assertThat(Messages.order(Messages.of(order))).isEqualTo(order);
         assertThat(order.toString()).doesNotContain("hunter22");
     }

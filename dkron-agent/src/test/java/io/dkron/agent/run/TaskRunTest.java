@@ -89,14 +89,6 @@ class TaskRunTest {
     }
 
     @Test
-    void anOlderAgentFindsNoExecutorForATask() {
-        RunOrder order = task(shell("true"), "");
-
-        assertThat(Messages.of(order).getExecutor()).startsWith("shell with a task");
-        assertThat(Messages.order(Messages.of(order))).isEqualTo(order);
-    }
-
-    @Test
     void aPlugInThatTakesNoPayloadRunsOnlyTasksWithoutOne() {
         try (TestNode node = new TestNode(directory, new OlderPlugin())) {
             RunReport refused = node.run(task(order("older"), PAYLOAD));

@@ -226,14 +226,19 @@ class VariablesAndResultTest {
     }
 
     @Test
-    void anOlderAgentFindsNoExecutorForARunThatNeedsItsVariables() {
-        RunOrder needing = direct("true").with(SECRETS).with(variables());
-        assertThat(Messages.of(needing).getExecutor()).startsWith("shell with run variables");
-        assertThat(Messages.order(Messages.of(needing))).isEqualTo(needing);
-        RunOrder plain =
-                direct("true").with(new RunVariables(variables().run(), new TreeMap<>(), new TreeMap<>(), false));
-        assertThat(Messages.of(plain).getExecutor()).isEqualTo("shell");
-        assertThat(Messages.order(Messages.of(plain))).isEqualTo(plain);
+    void anOrderKeepsItsVariablesAndExecutorWhateverRemarksALeaderOf100Appends() {
+        RunOrder order = direct("true")
+                .with(SECRETS)
+                .with(new RunVariables(
+                        variables().run(), variables().params(), variables().upstream(), false));
+        String remarks = " with a task (this node needs a newer version)"
+                + " with run variables (this node needs a newer version)"
+                + " with secrets (this node needs a newer version)";
+        var released =
+                Messages.of(order).toBuilder().setExecutor("shell" + remarks).build();
+
+        assertThat(Messages.order(Messages.of(order))).isEqualTo(order);
+        assertThat(Messages.order(released)).isEqualTo(order);
     }
 
     @Test
