@@ -45,7 +45,7 @@ final class AccountCommands {
             return !tags.isEmpty();
         }
 
-        /** Adds the limit to a request, if there is one: older servers refuse the field. */
+        /** Adds the limit to a request, if there is one. */
         void addTo(Map<String, Object> account) {
             if (isGiven()) {
                 account.put("nodes", tags);

@@ -70,7 +70,7 @@ public final class CalendarPlanner {
 
     private static List<Problem> problems(ApiException e) {
         if (NO_SUCH_ROUTE.contains(e.status())) {
-            return List.of(new Problem("", "the server cannot check it; check the name, or upgrade the server"));
+            return List.of(new Problem("", "the server cannot check it; check the name"));
         }
         if (!REFUSALS.contains(e.type())) {
             throw e;

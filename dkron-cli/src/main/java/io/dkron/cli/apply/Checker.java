@@ -10,11 +10,9 @@ import io.dkron.cli.file.JobFileException;
 import io.dkron.cli.file.JobParents;
 import io.dkron.cli.file.JobSource;
 import io.dkron.core.execution.RunVariables;
-import io.dkron.core.job.JobJson;
 import io.dkron.core.job.UpstreamPrefix;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
-import io.dkron.core.text.NearestName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,9 +33,6 @@ import java.util.stream.Collectors;
  * some of them are only in the files.
  */
 public final class Checker {
-    /** Start of the warning by older servers that do not support {@code strict}. */
-    private static final String UNKNOWN_FIELD = "unknown field ";
-
     private static final Pattern MISSING_CALENDAR = Pattern.compile("there is no calendar ([\\w-]+)");
     private static final List<String> CALENDAR_FIELDS = List.of("exclude", "only", "on_excluded");
 
@@ -89,7 +84,7 @@ public final class Checker {
             Map<String, Object> body = api.ask(Call.post("/v1/jobs/validate?count=1&strict", job.json()))
                     .object();
             return Optional.of(new Checked(
-                    job, Definition.of(Fields.object(body, "job")), "{}", zone(body), warnings(job, body, true)));
+                    job, Definition.of(Fields.object(body, "job")), "{}", zone(body), warnings(body, true)));
         } catch (ApiException e) {
             if (!refuses(e)) {
                 throw e;
@@ -142,7 +137,7 @@ public final class Checker {
                         Json.write(follows || withoutCalendars ? Map.of() : Fields.object(body, "schedule")),
                         StandardCharsets.UTF_8),
                 zone(body),
-                warnings(job, body, follows).stream()
+                warnings(body, follows).stream()
                         .filter(warning ->
                                 parentsInFiles.stream().noneMatch(parent -> namesVariableOf(parent, warning)))
                         .toList()));
@@ -159,14 +154,8 @@ public final class Checker {
     }
 
     /** @param follows it has parents in the files, so only its save can tell whether they declare what it inherits */
-    private List<String> warnings(JobSource job, Map<String, Object> body, boolean follows) {
-        List<String> warnings = Fields.strings(body, "warnings");
-        warnings.stream()
-                .filter(warning -> warning.startsWith(UNKNOWN_FIELD))
-                .map(warning -> warning.substring(UNKNOWN_FIELD.length()).replaceFirst(";.*", ""))
-                .forEach(field -> faults.add(job.fault(new Problem(field, unknown(field)))));
-        return warnings.stream()
-                .filter(warning -> !warning.startsWith(UNKNOWN_FIELD))
+    private static List<String> warnings(Map<String, Object> body, boolean follows) {
+        return Fields.strings(body, "warnings").stream()
                 .filter(warning -> !follows || !(warning.startsWith("schedule ") || warning.contains(" has inherit, ")))
                 .toList();
     }
@@ -240,20 +229,6 @@ public final class Checker {
         return e.problems().stream()
                 .filter(problem -> !namesNewCalendar(problem))
                 .map(job::fault)
-                .toList();
-    }
-
-    private static String unknown(String field) {
-        return "is not a field of a job"
-                + NearestName.of(field, known())
-                        .map(name -> "; did you mean " + name.replace('-', '_') + "?")
-                        .orElse("");
-    }
-
-    /** Field names as {@link NearestName} compares them. */
-    private static List<String> known() {
-        return JobJson.definedFields().stream()
-                .map(name -> name.replace('_', '-'))
                 .toList();
     }
 }

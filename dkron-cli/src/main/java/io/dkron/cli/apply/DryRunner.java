@@ -1,6 +1,5 @@
 package io.dkron.cli.apply;
 
-import io.dkron.cli.client.Answer;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.ApiException;
 import io.dkron.cli.client.Call;
@@ -14,7 +13,7 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the planned changes that the server would refuse to the {@link Applier}. It uses only routes that never change
- * anything, since an older server ignores an unknown parameter. For one use.
+ * anything. For one use.
  */
 public final class DryRunner {
     private final ApiClient api;
@@ -78,10 +77,7 @@ public final class DryRunner {
 
     private void check(String where, Call call) {
         try {
-            api.askIfPresent(call)
-                    .map(Answer::warnings)
-                    .orElse(List.of("not checked, since the server has an older version"))
-                    .forEach(warning -> warnings.accept(where + ": " + warning));
+            api.ask(call).warnings().forEach(warning -> warnings.accept(where + ": " + warning));
         } catch (ApiException e) {
             refusals.add(where + ": " + refusal(e).getMessage());
         }

@@ -7,18 +7,18 @@ import java.util.Optional;
 /**
  * Identifies the state of a job that a response showed.
  *
- * @param uid tells it from a job that has its name and revision later; empty from an older server
+ * @param uid tells it from a job that has its name and revision later
  */
-record JobVersion(String etag, Optional<String> uid) {
+record JobVersion(String etag, String uid) {
     private static final String UID = "Dkron-Job-Uid";
 
     static Optional<JobVersion> of(Answer answer) {
-        return answer.header("ETag").map(etag -> new JobVersion(etag, answer.header(UID)));
+        return answer.header("ETag")
+                .map(etag -> new JobVersion(etag, answer.header(UID).orElseThrow()));
     }
 
     /** The request, which the server then refuses if the job is in any other state. */
     Call guard(Call change) {
-        Call guarded = change.with("If-Match", etag);
-        return uid.map(value -> guarded.with(UID, value)).orElse(guarded);
+        return change.with("If-Match", etag).with(UID, uid);
     }
 }

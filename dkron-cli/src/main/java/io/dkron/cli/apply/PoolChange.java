@@ -4,7 +4,6 @@ import io.dkron.cli.client.Answer;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.ApiException;
 import io.dkron.cli.client.Call;
-import io.dkron.cli.file.JobFileException;
 import io.dkron.cli.file.PoolSource;
 import io.dkron.core.queue.Pool;
 import java.util.List;
@@ -17,15 +16,8 @@ import java.util.Optional;
  * @param etag the revision that was compared; empty if there is none
  */
 public record PoolChange(PoolSource source, Optional<Pool> stored, Optional<String> etag) {
-    /**
-     * Compares the pools in files with those on the server. Changes nothing.
-     *
-     * @throws JobFileException if the server has no pools
-     */
+    /** Compares the pools in files with those on the server. Changes nothing. */
     public static List<PoolChange> plan(ApiClient api, List<PoolSource> pools) {
-        if (!pools.isEmpty() && read(api, "/v1/pools").isEmpty()) {
-            throw new JobFileException(List.of(pools.get(0).fault("the server does not support pools; upgrade it")));
-        }
         return pools.stream()
                 .map(source -> {
                     Optional<Answer> found = read(api, path(source.pool()));

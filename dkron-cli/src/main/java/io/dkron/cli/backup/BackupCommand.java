@@ -1,7 +1,6 @@
 package io.dkron.cli.backup;
 
 import io.dkron.cli.client.ApiClient;
-import io.dkron.cli.client.ApiException;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.job.ApiCommand;
 import io.dkron.cli.job.Surroundings;
@@ -43,25 +42,14 @@ public final class BackupCommand extends ApiCommand {
 
     /** The status 200 comes before the data, so only the file's end tells that the backup is complete. */
     private static void download(ApiClient api, Consumer<byte[]> target) {
-        try {
-            api.read(Call.get("/v1/backup").with("Accept", "application/gzip, application/json"), body -> {
-                try {
-                    BackupReader.verify(new Tee(body, target));
-                } catch (IOException e) {
-                    throw new IllegalStateException(
-                            "the backup is incomplete, since the connection broke: " + e.getMessage(), e);
-                }
-            });
-        } catch (ApiException e) {
-            throw explained(api, e);
-        }
-    }
-
-    /** Earlier versions lack the routes. */
-    static RuntimeException explained(ApiClient api, ApiException failure) {
-        return failure.type().equals("not-found")
-                ? new IllegalStateException(api.endpoint() + " is too old for whole backups: upgrade it", failure)
-                : failure;
+        api.read(Call.get("/v1/backup").with("Accept", "application/gzip, application/json"), body -> {
+            try {
+                BackupReader.verify(new Tee(body, target));
+            } catch (IOException e) {
+                throw new IllegalStateException(
+                        "the backup is incomplete, since the connection broke: " + e.getMessage(), e);
+            }
+        });
     }
 
     /** Passes on a copy of all that is read. */

@@ -10,7 +10,6 @@ import io.dkron.cli.job.Surroundings;
 import io.dkron.cli.print.Safe;
 import io.dkron.core.backup.BackupException;
 import io.dkron.core.backup.BackupReader;
-import io.dkron.core.feature.Feature;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
@@ -99,10 +98,6 @@ public final class RestoreCommand extends ApiCommand {
     private void restore(ApiClient api, Path backup) throws IOException {
         BackupReader.verify(Files.newInputStream(backup));
         requireAccess(api);
-        if (suspended
-                && !api.supports(Feature.SUSPENDED_RESTORE)) { // it would ignore the parameter, and start all jobs
-            throw new IllegalStateException("the server does not support --suspended; upgrade it");
-        }
         String query = "?replace=" + replace + "&dry_run=" + dryRun + "&ignore_missing_keys=" + ignoreMissingKeys
                 + (suspended ? "&suspended=true" : "");
         try {
@@ -126,7 +121,7 @@ public final class RestoreCommand extends ApiCommand {
             api.ask(Call.post(ROUTE + "?dry_run"));
         } catch (ApiException e) {
             if (!e.type().equals("invalid-backup")) {
-                throw BackupCommand.explained(api, e);
+                throw e;
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.dkron.cli.client;
 
-import io.dkron.core.feature.Feature;
 import io.dkron.core.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -186,7 +185,7 @@ public final class ApiClient {
         }
     }
 
-    /** Like {@link #ask}; empty if nothing is at this path, as on a server that is too old to have the route. */
+    /** Like {@link #ask}; empty if nothing is at this path. A missing job is still an error. */
     public Optional<Answer> askIfPresent(Call call) {
         try {
             return Optional.of(ask(call));
@@ -291,15 +290,5 @@ public final class ApiClient {
             }
         });
         return new Answer(status, headers, bytes);
-    }
-
-    /**
-     * Whether this server has the feature. An older one ignores the parameters that belong to it, and lists the features of its
-     * newer peers with an empty description.
-     */
-    public boolean supports(Feature feature) {
-        return find(Call.get("/v1/features")).map(Answer::objects).orElse(List.of()).stream()
-                .anyMatch(each ->
-                        Fields.text(each, "name").equals(feature.text()) && !"".equals(each.get("description")));
     }
 }

@@ -80,11 +80,6 @@ public final class StatusCommand extends ApiCommand {
                     Fields.text(run, "job") + ": execution " + Fields.text(run, "execution") + " is "
                             + Fields.text(run, "state")));
         }
-        List<String> holding = Fields.strings(cluster, "features_held_by");
-        if (!holding.isEmpty()) {
-            rows.add(row(
-                    "Features", "none comes into first use; hold-features is set on " + String.join(", ", holding)));
-        }
         Map<String, Object> backups = Fields.object(overview, "backups");
         if (!backups.isEmpty()) {
             rows.add(row("Backups", backups(backups)));
@@ -128,7 +123,7 @@ public final class StatusCommand extends ApiCommand {
         return lines;
     }
 
-    /** A line for each entry of a list, and for what the list lacks. An older server sends no list. */
+    /** A line for each entry of a list, and for what the list lacks. */
     private static List<String> lines(
             Map<String, Object> list, String entries, Function<Map<String, Object>, String> format) {
         List<String> lines = new ArrayList<>();

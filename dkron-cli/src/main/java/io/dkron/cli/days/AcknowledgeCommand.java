@@ -85,7 +85,6 @@ public final class AcknowledgeCommand extends ApiCommand {
 
     private List<String> openKinds(ApiClient api) {
         return api.ask(Call.get("/v1/alerts?open&job=" + Call.encoded(job))).objects().stream()
-                .filter(alert -> Fields.text(alert, "job").equals(job)) // an older server ignores the parameter
                 .filter(alert -> !Fields.flag(alert, "job_deleted"))
                 .map(alert -> Fields.text(alert, "kind"))
                 .toList();

@@ -7,7 +7,6 @@ import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.TextTable;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,10 +183,6 @@ public final class ChainCommand implements Callable<Integer> {
 
         @Override
         protected int run(ApiClient api) {
-            if (from.isPresent() && !api.supports(Feature.PIPELINE_PERIODS)) {
-                failed("the server does not support --from; upgrade it");
-                return FAILED;
-            }
             String path = ChainRunFollower.path(id) + "/resume";
             api.ask(from.isPresent() ? Call.post(path, Json.write(Map.of("from", from.get()))) : Call.post(path))
                     .warnings()

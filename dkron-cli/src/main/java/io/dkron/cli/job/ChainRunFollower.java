@@ -69,9 +69,7 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
 
     private void summarize(String id, String state, Map<String, Object> run) {
         String omitted = OmittedSteps.describe(List.of(run));
-        // An older server does not say what a resume would start.
-        boolean resumable =
-                !run.containsKey("restarts") || !Fields.list(run, "restarts").isEmpty();
+        boolean resumable = !Fields.list(run, "restarts").isEmpty();
         out.println(
                 Safe.text("chain run " + id + ": " + (state.equals("running") ? "still running" : state)) + omitted);
         // A plain resume is refused then, and the step's own line says what to do.

@@ -6,7 +6,6 @@ import io.dkron.cli.client.ApiException;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
-import io.dkron.core.feature.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,10 +42,6 @@ final class JobCancelCommand extends ApiCommand {
     protected int run(ApiClient api) {
         if (queued && execution.isPresent()) {
             throw wrong("--queued: cannot be combined with an execution");
-        }
-        if ((queued || settle) && !api.supports(Feature.RUN_LIFECYCLE)) {
-            failed("the server does not support --queued and --settle; upgrade it");
-            return FAILED;
         }
         if (execution.filter(id -> isQueued(api, id)).isPresent()) {
             api.ask(Call.delete("/v1/queue/" + Call.encoded(execution.get())));

@@ -48,14 +48,10 @@ final class JobExplainCommand extends ApiCommand {
 
     @Override
     protected int run(ApiClient api) {
-        Optional<Answer> present = api.askIfPresent(Call.get(Call.job(name, "/explain")));
-        if (present.isEmpty()) {
-            failed("the server cannot explain jobs; upgrade it, or see dkron job get and dkron queue list");
-            return FAILED;
-        }
-        String zone = Fields.text(present.get().object(), "timezone");
+        Answer present = api.ask(Call.get(Call.job(name, "/explain")));
+        String zone = Fields.text(present.object(), "timezone");
         Clock clock = surroundings().clock().withZone(ZoneId.of(zone.isEmpty() ? "UTC" : zone));
-        Answer answer = at.map(typed -> ofInstant(api, typed, clock)).orElse(present.get());
+        Answer answer = at.map(typed -> ofInstant(api, typed, clock)).orElse(present);
         if (form == Form.json) {
             json(answer.body());
         } else {

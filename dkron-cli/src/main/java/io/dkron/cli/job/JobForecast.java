@@ -1,6 +1,5 @@
 package io.dkron.cli.job;
 
-import io.dkron.cli.client.Answer;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
@@ -20,7 +19,7 @@ import java.util.stream.Stream;
  * When a job will run.
  *
  * @param schedule its schedule in words and its instants, whatever may stop them
- * @param situation empty from an older server, and for a job that is not stored
+ * @param situation empty for a job that is not stored
  */
 record JobForecast(Map<String, Object> schedule, Map<String, Object> situation) {
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("d MMMM", Locale.ENGLISH);
@@ -28,9 +27,7 @@ record JobForecast(Map<String, Object> schedule, Map<String, Object> situation) 
     static JobForecast read(ApiClient api, String job, int runs) {
         return new JobForecast(
                 api.ask(Call.get(Call.job(job, "/schedule?count=" + runs))).object(),
-                api.askIfPresent(Call.get(Call.job(job, "/explain?upcoming=" + runs)))
-                        .map(Answer::object)
-                        .orElse(Map.of()));
+                api.ask(Call.get(Call.job(job, "/explain?upcoming=" + runs))).object());
     }
 
     /** The time of each run, and the day from which a calendar moved it. */

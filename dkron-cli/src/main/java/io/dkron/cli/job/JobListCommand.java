@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -69,11 +68,6 @@ final class JobListCommand extends ApiCommand {
 
     @Override
     protected int run(ApiClient api) {
-        if (bySituation() && !hasSituations(api)) {
-            failed("--status: this server knows only " + String.join(", ", new TreeSet<>(JobText.STATUSES))
-                    + "; upgrade it for other states");
-            return FAILED;
-        }
         Call call = Call.get("/v1/jobs" + query());
         switch (output.form()) {
             case json -> {
@@ -95,12 +89,6 @@ final class JobListCommand extends ApiCommand {
     private boolean bySituation() {
         return status.filter(word -> !word.isEmpty() && !JobText.STATUSES.contains(word))
                 .isPresent();
-    }
-
-    /** An older server would ignore the filter, and a script would then act on all jobs. */
-    private static boolean hasSituations(ApiClient api) {
-        return api.ask(Call.get("/v1/jobs?explain&_end=1")).objects().stream()
-                .allMatch(job -> job.containsKey("situation"));
     }
 
     private void copy(InputStream body) throws IOException {
@@ -131,7 +119,7 @@ final class JobListCommand extends ApiCommand {
                     cell(text.schedule(job)),
                     text.status(job, situation),
                     text.recent(job),
-                    text.last(job, situation),
+                    text.last(situation),
                     text.next(job, situation),
                     cell(text.targets(job)),
                     why(situation)));

@@ -6,7 +6,6 @@ import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.When;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.json.Json;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
@@ -74,15 +73,6 @@ final class JobRunCommand extends ApiCommand {
         if (force && inTurn) {
             throw wrong("--force: cannot be combined with --queue");
         }
-        Feature needed = chain || options.alone() ? Feature.PIPELINES : Feature.PARAMETERS;
-        if ((chain || !body.isEmpty()) && !api.supports(needed)) {
-            failed("the server does not support " + needed.description() + "; upgrade it");
-            return FAILED;
-        }
-        if (inTurn && !api.supports(Feature.QUEUES)) {
-            failed("the server does not support " + Feature.QUEUES.description() + "; upgrade it");
-            return FAILED;
-        }
         String path = Call.job(name, "/run" + (force ? "?force" : "") + (inTurn ? "?queue" : ""));
         Call call = body.isEmpty() ? Call.post(path) : Call.post(path, Json.write(body));
         Answer answer = api.ask(call.with("Prefer", "respond-async"));
@@ -123,7 +113,7 @@ final class JobRunCommand extends ApiCommand {
                 .filter(text -> !text.isEmpty())
                 .findFirst();
         if (id.isEmpty()) {
-            failed("run group " + group + " has no chain run: the job was changed, or the leader needs an upgrade");
+            failed("run group " + group + " has no chain run: the job was changed");
             return FAILED;
         }
         String state = new ChainRunFollower(api, surroundings(), out()).follow(id.get(), deadline);

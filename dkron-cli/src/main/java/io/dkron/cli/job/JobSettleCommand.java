@@ -5,7 +5,6 @@ import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.core.execution.RunDetails;
-import io.dkron.core.feature.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,10 +40,6 @@ final class JobSettleCommand extends ApiCommand {
 
     @Override
     protected int run(ApiClient api) {
-        if (!api.supports(Feature.LOST_RUNS)) {
-            failed("the server does not support this; upgrade it, or use dkron job cancel <job> <execution> --settle");
-            return FAILED;
-        }
         String query = "?retry=" + retry
                 + execution.map(id -> "&execution=" + Call.encoded(id)).orElse("");
         List<Map<String, Object>> settled =

@@ -34,7 +34,7 @@ public final class JobText {
     String status(Map<String, Object> job, Map<String, Object> situation) {
         String status = Fields.text(job, "status");
         String result = status.isEmpty() ? "never ran" : status;
-        String state = situation.isEmpty() ? stateOnOlderServer(job) : Fields.text(situation, "state");
+        String state = Fields.text(situation, "state");
         if (state.isEmpty() || state.equals("untriggered")) {
             return result;
         }
@@ -42,15 +42,7 @@ public final class JobText {
             return state;
         }
         // A run that waits for a retry or a node has the status running, which is no result.
-        return Safe.text(state.replace('_', ' '))
-                + (status.equals("running") && !situation.isEmpty() ? "" : " (" + result + ")");
-    }
-
-    private static String stateOnOlderServer(Map<String, Object> job) {
-        if (Fields.flag(job, "disabled")) {
-            return "disabled";
-        }
-        return isMissed(job) ? "missed" : "";
+        return Safe.text(state.replace('_', ' ')) + (status.equals("running") ? "" : " (" + result + ")");
     }
 
     /** What holds the job back, also beside a run that is under way; empty if nothing does. */
@@ -80,23 +72,8 @@ public final class JobText {
     }
 
     /** How long ago the last run was. */
-    String last(Map<String, Object> job, Map<String, Object> situation) {
-        Map<String, Object> run = situation.isEmpty()
-                ? Fields.objects(Fields.list(job, "recent")).stream().reduce(Map.of(), (older, newer) -> newer)
-                : Fields.object(situation, "last_run");
-        return timeOf(run).map(when::relative).orElse("-");
-    }
-
-    /** Whether the job has not run since it missed a run. */
-    private static boolean isMissed(Map<String, Object> job) {
-        List<Map<String, Object>> groups = Fields.objects(Fields.list(job, "recent"));
-        return groups.isEmpty()
-                ? isPositive(job.get("missed_count"))
-                : isPositive(groups.get(groups.size() - 1).get("missed_after"));
-    }
-
-    private static boolean isPositive(Object count) {
-        return count != null && count.toString().matches("[1-9]\\d*");
+    String last(Map<String, Object> situation) {
+        return timeOf(Fields.object(situation, "last_run")).map(when::relative).orElse("-");
     }
 
     /** A symbol for each of the last results, newest last. */
@@ -110,7 +87,7 @@ public final class JobText {
     /** The next retry, run or task; for a dependent job, its parents. */
     String next(Map<String, Object> job, Map<String, Object> situation) {
         String parent = JobParents.describe(job);
-        Optional<Instant> run = situation.isEmpty() ? Fields.time(job, "next") : Fields.time(situation, "next_run");
+        Optional<Instant> run = Fields.time(situation, "next_run");
         Optional<Instant> retry = Fields.time(situation, "next_retry");
         return Fields.time(Fields.object(situation, "tasks"), "first_due_at")
                 .filter(due -> retry.or(() -> run).map(due::isBefore).orElse(true))

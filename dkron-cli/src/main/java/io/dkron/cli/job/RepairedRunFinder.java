@@ -15,7 +15,7 @@ record RepairedRunFinder(ApiClient api) {
     private static final int MAX_JOBS = 20; // each costs a request
     private static final int MAX_GROUPS = 100;
 
-    /** @return those whose instant has the verdict {@code success}; none with an older server */
+    /** @return those whose instant has the verdict {@code success} */
     List<Map<String, Object>> among(List<Map<String, Object>> executions) {
         return executions.stream()
                 .filter(run -> Fields.text(run, "state").equals("failed")

@@ -71,12 +71,8 @@ record RunSearch(ApiClient api, Map<String, String> filters, List<String> states
         if (!wants(NOT_REACHED)) {
             return List.of();
         }
-        Optional<Answer> steps = api.askIfPresent(
-                Call.get("/v1/chain-steps?state=not_reached&unstarted&_end=" + limit + jobsAndPeriod()));
-        if (steps.isEmpty() && !states.isEmpty()) {
-            throw new IllegalStateException("the server does not support --state not_reached; upgrade it");
-        }
-        return steps.map(Answer::objects).orElse(List.of());
+        return api.ask(Call.get("/v1/chain-steps?state=not_reached&unstarted&_end=" + limit + jobsAndPeriod()))
+                .objects();
     }
 
     /** In the order of the queue. They still wait, so {@code from} leaves none out. */
@@ -96,13 +92,12 @@ record RunSearch(ApiClient api, Map<String, String> filters, List<String> states
                         && Fields.time(run, "queued_at").filter(to::isAfter).isPresent());
     }
 
-    /** Filters here, since an older server would ignore the parameters for that. */
+    /** Reads pages until enough entries match, since these routes cannot filter by all that the user can ask for. */
     private List<Map<String, Object>> matching(String path, String query, Predicate<Map<String, Object>> wanted) {
         List<Map<String, Object>> found = new ArrayList<>();
         for (int start = 0; ; start += PAGE) {
             Call call = Call.get(path + "?_start=" + start + "&_end=" + (start + PAGE) + query);
-            List<Map<String, Object>> page =
-                    api.askIfPresent(call).map(Answer::objects).orElse(List.of());
+            List<Map<String, Object>> page = api.ask(call).objects();
             page.stream().filter(wanted).forEach(found::add);
             if (page.size() < PAGE || found.size() >= limit) {
                 return found;

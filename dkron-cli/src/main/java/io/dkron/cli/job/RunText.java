@@ -69,16 +69,9 @@ final class RunText {
                 + (Fields.flag(miss, "made_up") ? ", made up" : "");
     }
 
-    /** {@code missed}, {@code suspended} or {@code skipped}. An older server tells only the reason. */
+    /** {@code missed}, {@code suspended} or {@code skipped}. */
     static String kindOf(Map<String, Object> miss) {
-        if (miss.containsKey("kind")) {
-            return Fields.text(miss, "kind");
-        }
-        return switch (Fields.text(miss, "reason")) {
-            case "suspended" -> "suspended";
-            case "forbid", "cancelled" -> "skipped";
-            default -> "missed";
-        };
+        return Fields.text(miss, "kind");
     }
 
     /** Such as {@code failed (timeout)} or {@code cancelled by anna}. */

@@ -101,7 +101,7 @@ final class Runs {
         }
     }
 
-    /** The id of the job's last manual run in the queue. An older server has no queue. */
+    /** The id of the job's last manual run in the queue. */
     Optional<String> lastQueuedManual() {
         return api.find(Call.get("/v1/queue?trigger=manual&job=" + Call.encoded(job))).stream()
                 .flatMap(answer -> answer.objects().stream())
@@ -194,14 +194,9 @@ final class Runs {
         return Fields.text(execution, "node_name");
     }
 
-    /** Whether a whole group succeeded. Only an older server sends no verdict. */
+    /** Whether a whole group succeeded. The server repeats its verdict in each execution of the group. */
     static boolean succeeded(List<Map<String, Object>> group) {
-        return group.stream()
-                .map(run -> Fields.text(run, "run_status"))
-                .filter(status -> !status.isEmpty())
-                .findFirst()
-                .map("success"::equals)
-                .orElseGet(() -> lastAttemptsSucceeded(group));
+        return group.stream().anyMatch(run -> Fields.text(run, "run_status").equals("success"));
     }
 
     /** False if there are no executions. */

@@ -63,18 +63,9 @@ public final class TaskCommand {
             return Optional.empty();
         }
 
-        /** An older server would refuse the request without saying that it is too old. */
-        boolean isSupportedBy(ApiClient api) {
-            return true;
-        }
-
         @Override
         protected final int run(ApiClient api) {
             Call call = request();
-            if (!isSupportedBy(api)) {
-                failed("the server does not support this command; upgrade it");
-                return FAILED;
-            }
             Optional<String> question = question();
             if (question.isPresent() && surroundings().terminal().person() && !agrees(question.get())) {
                 err().println("nothing was changed");

@@ -1,11 +1,9 @@
 package io.dkron.cli.job;
 
 import io.dkron.cli.client.Answer;
-import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.json.Json;
 import io.dkron.core.task.BulkChange;
 import java.util.Map;
@@ -26,11 +24,6 @@ final class TaskDeleteEndedCommand extends TaskCommand.Subcommand {
 
     TaskDeleteEndedCommand(Surroundings surroundings) {
         super(surroundings);
-    }
-
-    @Override
-    boolean isSupportedBy(ApiClient api) {
-        return api.supports(Feature.TASK_CONTROLS);
     }
 
     @Override

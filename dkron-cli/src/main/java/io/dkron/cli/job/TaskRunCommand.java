@@ -1,10 +1,7 @@
 package io.dkron.cli.job;
 
 import io.dkron.cli.client.Answer;
-import io.dkron.cli.client.ApiClient;
-import io.dkron.cli.client.ApiException;
 import io.dkron.cli.client.Call;
-import io.dkron.core.feature.Feature;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -16,18 +13,6 @@ final class TaskRunCommand extends TaskCommand.Subcommand {
 
     TaskRunCommand(Surroundings surroundings) {
         super(surroundings);
-    }
-
-    @Override
-    boolean isSupportedBy(ApiClient api) {
-        try {
-            return api.supports(Feature.TASK_CONTROLS);
-        } catch (ApiException e) {
-            if (e.type().equals("forbidden")) { // an application's token may run its tasks, but not read the features
-                return true;
-            }
-            throw e;
-        }
     }
 
     @Override

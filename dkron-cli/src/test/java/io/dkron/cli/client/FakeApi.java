@@ -56,7 +56,6 @@ public final class FakeApi implements AutoCloseable {
     private Runnable beforeSave = () -> {};
     private String chainRuns = "[]";
     private int revision;
-    private boolean checksDeletions = true;
     private volatile String lastBody = "";
     private final List<String> bodies = new CopyOnWriteArrayList<>();
 
@@ -185,11 +184,6 @@ public final class FakeApi implements AutoCloseable {
         chainRuns = json;
     }
 
-    /** As an older server. */
-    public synchronized void withoutDeletionChecks() {
-        checksDeletions = false;
-    }
-
     /** Does something just before the next save. */
     public synchronized void beforeNextSave(Runnable action) {
         beforeSave = action;
@@ -265,7 +259,7 @@ public final class FakeApi implements AutoCloseable {
             return calendar(method, job, headers, body);
         }
         if (path.equals("/v1/jobs/validate")) {
-            return save(body, "", headers, true);
+            return query.contains("strict") ? validateStrictly(body, headers) : save(body, "", headers, true);
         }
         if (path.equals("/v1/chain-runs")) {
             return json(200, Json.read(chainRuns));
@@ -330,11 +324,9 @@ public final class FakeApi implements AutoCloseable {
             case "schedule":
                 return json(200, Map.of("description", "in words", "timezone", "UTC", "next", List.of()));
             case "validate-deletion":
-                return checksDeletions
-                        ? new Reply(204, Map.of(), "application/json", new byte[0])
-                        : problem(404, "not-found", "There is no such route.", List.of());
-            case "explain": // as an older server
-                return problem(404, "not-found", "There is no such route.", List.of());
+                return new Reply(204, Map.of(), "application/json", new byte[0]);
+            case "explain":
+                return json(200, situation(jobs.get(job)));
             case "toggle":
                 return saved(
                         jobs.get(job)
@@ -391,7 +383,11 @@ public final class FakeApi implements AutoCloseable {
                 }
             }
             if (all) {
-                found.add(object(job));
+                Map<String, Object> listed = object(job);
+                if (query.contains("explain")) {
+                    listed.put("situation", situation(job));
+                }
+                found.add(listed);
             }
         }
         return json(200, found);
@@ -432,6 +428,22 @@ public final class FakeApi implements AutoCloseable {
         dependents.forEach(each -> jobs.remove(each.value()));
         jobs.remove(job);
         return reply;
+    }
+
+    private Reply validateStrictly(byte[] body, Map<String, String> headers) {
+        Reply reply = save(body, "", headers, true);
+        if (reply.status() != 200) {
+            return reply;
+        }
+        List<Problem> slips = JobJson.parse(body, JobJson.Reading.of(Profile.V4, jobs::containsKey)).warnings().stream()
+                .map(JobWarning::problem)
+                .toList();
+        return slips.isEmpty() ? reply : problem(400, "validation", "Job validation failed.", slips);
+    }
+
+    /** Of a job that nothing holds back, unless it is disabled. */
+    private Map<String, Object> situation(Job job) {
+        return Map.of("state", job.definition().disabled() ? "disabled" : "untriggered");
     }
 
     private synchronized Reply save(byte[] body, String name, Map<String, String> headers, boolean dry) {

@@ -23,11 +23,14 @@ class AlertsCommandTest extends CommandTest {
 
     @Test
     void withoutAKindAllOpenAlertsOfTheJobAreAcknowledged() {
-        server.answerNext(200, JSON, OPEN).answerNext(204, JSON, "").answerNext(204, JSON, "");
+        String ofJob = """
+                [{"job": "backup", "kind": "longest"}, {"job": "backup", "kind": "done_by"}]""";
+        server.answerNext(200, JSON, ofJob).answerNext(204, JSON, "").answerNext(204, JSON, "");
         assertThat(dkron("alerts", "ack", "backup", "--for", "2h").ends(0).out().lines())
                 .containsExactly(
                         "acknowledged alert longest of backup until 2026-01-02 06:04:05 CET",
                         "acknowledged alert done_by of backup until 2026-01-02 06:04:05 CET");
+        assertThat(server.asked()).startsWith("GET /v1/alerts?open&job=backup");
         assertThat(server.writes())
                 .containsExactly(
                         "POST /v1/alerts/backup/longest/acknowledge", "POST /v1/alerts/backup/done_by/acknowledge");

@@ -377,15 +377,13 @@ class ApplyCommandTest extends CommandTest {
     }
 
     @Test
-    void aDryRunDeletesNothingOnAServerThatCannotCheckADeletion() {
-        server.withoutDeletionChecks();
+    void aDryRunChecksADeletionAndDeletesNothing() {
         server.storeApplied("{\"name\":\"old\",\"schedule\":\"@daily\",\"metadata\":{\"team\":\"a\"}}");
 
-        Result result = dkron(
-                        "apply", "-f", file("a.yaml", "name: a\n" + HOURLY), "--prune", "-l", "team=a", "--dry-run")
+        dkron("apply", "-f", file("a.yaml", "name: a\n" + HOURLY), "--prune", "-l", "team=a", "--dry-run")
                 .ends(0);
 
-        assertThat(result.err()).contains("warning: job old: not checked, since the server has an older version");
+        assertThat(server.asked()).contains("POST /v1/jobs/old/validate-deletion?ignore_dependents");
         assertThat(server.writes()).isEmpty();
         assertThat(server.names()).containsExactly("old");
     }

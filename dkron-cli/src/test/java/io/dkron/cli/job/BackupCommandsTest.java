@@ -44,15 +44,6 @@ class BackupCommandsTest extends CommandTest {
     }
 
     @Test
-    void aServerWithoutTheRoutesIsToldToUpgrade() throws IOException {
-        String file = Files.write(folder.resolve("b"), backup).toString();
-        for (String command : new String[] {"backup", "restore"}) {
-            server.refuseNext(404, "not-found", "404 page not found");
-            assertThat(dkron(command, file).ends(1).err()).contains("too old");
-        }
-    }
-
-    @Test
     void aFileThatIsNoBackupIsNeverSent() {
         assertThat(dkron("restore", file("jobs.json", "[]"), "--replace")
                         .ends(1)
@@ -100,10 +91,8 @@ class BackupCommandsTest extends CommandTest {
                         verb + " from the cluster: 1 backfill of other jobs");
     }
 
-    private Result restoreSuspended(String description) throws IOException {
+    private Result restoreSuspended() throws IOException {
         server.refuseNext(400, "invalid-backup", "The file is empty.");
-        server.answerNext(
-                200, "application/json", "[{\"name\":\"suspended-restore\",\"description\":\"" + description + "\"}]");
         server.answerNext(200, "application/json", """
                 {"taken":"2026-01-02T03:04:05Z","records":{"change":4,"task":3,"task-index-entry":3},"unfinished":0,
                  "held_tasks":[{"job":"remind","count":2}]}""");
@@ -112,7 +101,7 @@ class BackupCommandsTest extends CommandTest {
 
     @Test
     void aSuspendedRestoreNamesHeldTasksAndNoInternalKinds() throws IOException {
-        assertThat(restoreSuspended("known").ends(0).out())
+        assertThat(restoreSuspended().ends(0).out())
                 .contains(
                         "the backup has no jobs",
                         "3  tasks",
@@ -121,11 +110,5 @@ class BackupCommandsTest extends CommandTest {
                         "dkron resume --all")
                 .doesNotContain("index");
         assertThat(server.asked()).last().asString().contains("suspended=true");
-    }
-
-    @Test
-    void aSuspendedRestoreIsNotSentToAServerThatWouldIgnoreTheFlag() throws IOException {
-        assertThat(restoreSuspended("").ends(1).err()).contains("does not support --suspended");
-        assertThat(server.asked()).last().isEqualTo("GET /v1/features");
     }
 }

@@ -6,6 +6,7 @@ import io.dkron.cli.print.Terminal;
 import java.nio.file.Files;
 import java.util.Collections;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +24,7 @@ class JobCommandsTest extends CommandTest {
         return "{\"id\":\"" + id + "\",\"job_name\":\"backup\",\"node_name\":\"" + node + "\",\"group\":7,\"attempt\":"
                 + attempt + ",\"started_at\":\"2026-01-02T03:00:00Z\",\"finished_at\":\"2026-01-02T03:00:01.5Z\","
                 + "\"success\":" + state.equals("success") + ",\"state\":\"" + state
-                + "\",\"trigger\":\"manual\",\"output\":\"out of " + id + "\\n\"}";
+                + "\",\"run_status\":\"" + state + "\",\"trigger\":\"manual\",\"output\":\"out of " + id + "\\n\"}";
     }
 
     @Test
@@ -267,13 +268,10 @@ class JobCommandsTest extends CommandTest {
     }
 
     @Test
-    void runSendsValuesOnlyToAServerThatReadsThem() {
+    void runSendsParametersAndAnInstant() {
         String[] run = {"job", "run", "backup", "--no-wait", "-p", "note=a=b c", "--at", "2026-01-02T03:04:05Z"};
-        server.answerNext(200, "application/json", "[{\"name\":\"node-limits\"}]");
-        assertThat(dkron(run).ends(1).err()).contains("the server does not support the parameters");
-        assertThat(server.asked()).containsExactly("GET /v1/features");
-        server.answerNext(200, "application/json", "[{\"name\":\"parameters\"}]");
         assertThat(dkron(run).ends(0).out()).contains("backup started");
+        assertThat(server.lastBody()).contains("a=b c", "2026-01-02T03:04:05Z");
         assertThat(dkron("job", "run", "backup", "-p", "note").ends(2).err()).contains("must be NAME=VALUE");
         assertThat(dkron("job", "run", "backup", "-p", "a=1", "-p", "a=2")
                         .ends(2)
@@ -319,9 +317,14 @@ class JobCommandsTest extends CommandTest {
 
     @Test
     void followedLogsEndAsTheRunEnds() {
+        UnaryOperator<String> partiallyFailed =
+                run -> run.replaceFirst("\"run_status\":\"\\w+", "\"run_status\":\"partially_failed");
         server
                 .recent("backup", "{\"group\":\"7\",\"status\":\"partially_failed\"}")
-                .executions("backup", run("2-b", "b", "failed", 1), run("1-a", "a", "success", 1))
+                .executions(
+                        "backup",
+                        partiallyFailed.apply(run("2-b", "b", "failed", 1)),
+                        partiallyFailed.apply(run("1-a", "a", "success", 1)))
                 .stream(
                         "1-a",
                         "event: output\ndata: {\"offset\":0,\"text\":\"one\\nt\"}\n\n",
@@ -402,15 +405,6 @@ class JobCommandsTest extends CommandTest {
     }
 
     @Test
-    void listShowsAJobThatHasNotRunSinceItMissedARun() {
-        String missed = "{\"group\":\"1\",\"status\":\"success\",\"missed_after\":2}";
-        server.recent("backup", missed);
-        assertThat(dkron("job", "list").ends(0).out()).contains("missed (");
-        server.recent("backup", missed, "{\"group\":\"2\",\"status\":\"success\"}");
-        assertThat(dkron("job", "list").ends(0).out()).doesNotContain("missed");
-    }
-
-    @Test
     void changesAreShownWithWhoMadeThem() {
         server.answerNext(200, "application/json", """
                 [{"id":"7","revision":2,"at":"2026-01-02T03:00:00Z","action":"changed","caller":"anna","login":"password",
@@ -461,23 +455,15 @@ class JobCommandsTest extends CommandTest {
     }
 
     @Test
-    void settleNamesTheOlderCommandIfTheServerLacksIt() {
-        assertThat(dkron("job", "settle", "backup").ends(1).err()).contains("upgrade it", "--settle");
-        assertThat(server.writes()).isEmpty();
-    }
-
-    @Test
-    void aLostRunIsSettledOnlyOnRequestAndByAServerThatCan() {
+    void aLostRunIsSettledOnlyOnRequest() {
         server.refuseNext(409, "run-lost", "If its process has ended, use cancel?settle.");
         assertThat(dkron("job", "cancel", "backup").ends(1).err()).contains("use --settle.");
         server.executions("backup", run("1-a", "a", "lost", 1));
         assertThat(dkron("job", "cancel", "backup").ends(0).out()).contains("use dkron job settle");
-        assertThat(dkron("job", "cancel", "backup", "--settle").ends(1).err()).contains("upgrade it");
         assertThat(dkron("job", "cancel", "backup", "1-a", "--queued").ends(2).err())
                 .contains("--queued: cannot");
 
         server.executions("backup", run("1-a", "a", "failed", 1).replace("{", "{\"reason\":\"outcome-unknown\","));
-        server.answerNext(200, "application/json", "[{\"name\":\"run-lifecycle\"}]");
         assertThat(dkron("job", "cancel", "backup", "--settle").ends(0).out()).startsWith("settled 1-a on a");
         assertThat(server.writes())
                 .endsWith("POST /v1/jobs/backup/cancel", "POST /v1/jobs/backup/cancel?settle=true&queued=false");

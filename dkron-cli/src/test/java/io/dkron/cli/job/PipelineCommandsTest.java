@@ -14,15 +14,11 @@ class PipelineCommandsTest extends CommandTest {
     }
 
     @Test
-    void aResumeFromAStepIsNotSentToAnOlderServer() {
-        answer("[{'name':'pipelines'}]");
-        assertThat(dkron("chain", "resume", "c", "--from", "load").ends(1).err())
-                .contains("upgrade it");
-        assertThat(server.writes()).isEmpty();
-
-        answer("[{'name':'pipeline-periods'}]", "{}", "{'state':'success'}");
+    void aResumeCanBeginAtAStep() {
+        answer("{}", "{'state':'success'}");
         dkron("chain", "resume", "c", "--from", "load").ends(0);
         assertThat(server.writes()).containsExactly("POST /v1/chain-runs/c/resume");
+        assertThat(server.bodies()).contains("{\"from\":\"load\"}");
     }
 
     @Test
@@ -199,7 +195,7 @@ class PipelineCommandsTest extends CommandTest {
 
     @Test
     void aPlainResumeIsNotAdvisedForAStepThatLostItsBranch() {
-        String run = "{'state':'failed','jobs':[{'name':'load','state':'failed','reason':'%s'}]}";
+        String run = "{'state':'failed','restarts':['load'],'jobs':[{'name':'load','state':'failed','reason':'%s'}]}";
         answer("{}", run.formatted(""));
         assertThat(dkron("chain", "resume", "c").ends(1).out()).contains("continue with: dkron chain resume c");
 

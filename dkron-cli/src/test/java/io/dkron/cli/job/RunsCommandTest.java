@@ -14,8 +14,8 @@ class RunsCommandTest extends CommandTest {
             [{'id':'7-n1','job_name':'report','node_name':'n1','state':'failed','reason':'timeout','trigger':'backfill',
               'started_at':'2026-01-02T01:00:00Z','finished_at':'2026-01-02T01:00:30Z','at':'2025-03-01T05:00:00Z'}]""";
     private static final String MISSED = """
-            [{'job_name':'poll','reason':'down','count':3,'first':'2026-01-02T00:00:00Z','last':'2026-01-02T02:00:00Z'},
-             {'job_name':'poll','reason':'forbid','count':1,'first':'2026-01-01T22:00:00Z','last':'2026-01-01T22:00:00Z'}]""";
+            [{'job_name':'poll','kind':'missed','reason':'down','count':3,'first':'2026-01-02T00:00:00Z','last':'2026-01-02T02:00:00Z'},
+             {'job_name':'poll','kind':'skipped','reason':'forbid','count':1,'first':'2026-01-01T22:00:00Z','last':'2026-01-01T22:00:00Z'}]""";
     private static final String STEPS = """
             [{'job_name':'mail','chain_run':'c1','chain_started_at':'2026-01-01T21:00:01Z','at':'2026-01-01T21:00:00Z'}]""";
 
@@ -51,18 +51,6 @@ class RunsCommandTest extends CommandTest {
         assertThat(dkron("runs", "--state=missed").ends(0).out())
                 .contains("down")
                 .doesNotContain("forbid");
-    }
-
-    @Test
-    void anOlderServerListsWhatItHas() {
-        answers(QUEUE, EXECUTIONS, MISSED);
-        server.refuseNext(404, "not-found", "No such route.").refuseNext(404, "not-found", "No such route.");
-
-        assertThat(dkron("runs").ends(0).out()).hasLineCount(5);
-        assertThat(server.asked().get(4)).contains("/instants");
-
-        server.refuseNext(404, "not-found", "No such route.");
-        assertThat(dkron("runs", "--state=not_reached").ends(1).err()).contains("upgrade");
     }
 
     @Test

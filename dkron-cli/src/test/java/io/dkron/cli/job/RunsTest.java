@@ -14,26 +14,28 @@ class RunsTest {
     void aFailureCountsUnlessItWasRetriedOnAnyNode() {
         Map<String, Object> moved = Map.of("node_name", "b", "first_node", "a", "success", true);
 
-        assertThat(Runs.succeeded(List.of(FAILED_ON_A, SUCCEEDED_ON_B))).isFalse();
-        assertThat(Runs.succeeded(List.of(FAILED_ON_A, moved))).isTrue();
+        assertThat(Runs.lastAttemptsSucceeded(List.of(FAILED_ON_A, SUCCEEDED_ON_B)))
+                .isFalse();
+        assertThat(Runs.lastAttemptsSucceeded(List.of(FAILED_ON_A, moved))).isTrue();
     }
 
     @Test
     void anExecutionThatAnotherNodeTookOverDoesNotCount() {
         Map<String, Object> refused = Map.of("node_name", "a", "replacement", "b", "success", false);
 
-        assertThat(Runs.succeeded(List.of(refused, SUCCEEDED_ON_B))).isTrue();
+        assertThat(Runs.lastAttemptsSucceeded(List.of(refused, SUCCEEDED_ON_B))).isTrue();
     }
 
     @Test
     void aGroupThatWasCancelledOnOneNodeIsNoSuccess() {
         Map<String, Object> cancelled = Map.of("node_name", "a", "state", "cancelled", "success", false);
 
-        assertThat(Runs.succeeded(List.of(cancelled, SUCCEEDED_ON_B))).isFalse();
+        assertThat(Runs.lastAttemptsSucceeded(List.of(cancelled, SUCCEEDED_ON_B)))
+                .isFalse();
     }
 
     @Test
-    void theVerdictOfTheServerComesFirst() {
+    void theServerDecidesWhetherAWholeGroupSucceeded() {
         assertThat(Runs.succeeded(List.of(Map.of("node_name", "a", "success", true, "run_status", "partially_failed"))))
                 .isFalse();
     }

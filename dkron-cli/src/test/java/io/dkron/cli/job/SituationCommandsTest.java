@@ -95,24 +95,11 @@ class SituationCommandsTest extends CommandTest {
 
     @Test
     void jsonIsFilteredByStateButGetsNoNewField() {
-        answers("[" + JOB + "]", "[]");
+        answers("[]");
 
         dkron("job", "list", "--status", "missed", "-o", "json").ends(0);
 
         assertThat(server.asked()).endsWith("GET /v1/jobs?situation=missed");
-    }
-
-    @Test
-    void anOlderServerIsNotTakenToFilterOrExplain() {
-        server.store("{\"name\":\"a\",\"schedule\":\"@daily\"}");
-
-        assertThat(dkron("job", "list", "--status", "missed", "-o", "name")
-                        .ends(1)
-                        .out())
-                .isEmpty();
-        assertThat(dkron("job", "explain", "a").ends(1).err()).contains("upgrade");
-        answers(SCHEDULE);
-        assertThat(dkron("job", "next", "a").ends(0).out()).contains("2030-01-01");
     }
 
     @Test

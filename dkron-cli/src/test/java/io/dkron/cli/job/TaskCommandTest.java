@@ -9,8 +9,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TaskCommandTest extends CommandTest {
     private static final String SCHEDULED = "'key':'k','state':'scheduled','due_at':'2026-01-05T03:04:05Z'";
 
-    private static final String CONTROLS = "[{'name':'task-controls'}]";
-
     private String sent() {
         return server.lastBody().replace('"', '\'');
     }
@@ -84,29 +82,21 @@ class TaskCommandTest extends CommandTest {
 
     @Test
     void runMakesATaskDue() {
-        answers(CONTROLS, "{" + SCHEDULED + "}");
+        answers("{" + SCHEDULED + "}");
         assertThat(dkron("task", "run", "a", "k").ends(0).out()).startsWith("task k: scheduled, due");
         assertThat(server.asked()).endsWith("POST /v1/jobs/a/tasks/k/run");
     }
 
     @Test
     void endedTasksAreDeletedOnlyIfThePersonAgrees() {
-        answers(CONTROLS, CONTROLS, "{'count':3}");
+        answers("{'count':3}");
         on(PERSON);
         typed("\n");
         dkron("task", "delete-ended", "a").ends(1);
-        assertThat(server.asked()).containsOnly("GET /v1/features");
+        assertThat(server.asked()).isEmpty();
 
         assertThat(dkron("task", "delete-ended", "a", "-y").ends(0).out()).isEqualTo("ended tasks to delete: 3\n");
         assertThat(sent()).isEqualTo("{'change':'delete-ended'}");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"run a k", "delete-ended a"})
-    void anOlderServerIsNotSentWhatItDoesNotKnow(String line) {
-        answers("[{'name':'tasks'}]");
-        assertThat(dkron(("task " + line).split(" ")).ends(1).err()).contains("upgrade it");
-        assertThat(server.asked()).containsExactly("GET /v1/features");
     }
 
     @Test
