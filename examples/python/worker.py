@@ -151,7 +151,7 @@ def remind(run: Json, stop: threading.Event) -> str:
     payload = json.loads(run["task"]["payload"])
     if not isinstance(payload, dict) or "order" not in payload:
         raise NoRetryError("the payload names no order")
-    last = " (last attempt)" if run.get("last_attempt") else ""  # older servers do not say
+    last = " (last attempt)" if run["last_attempt"] else ""
     return f"Task {run['task']['key']}: a reminder of order {payload['order']}{last}\n"
 
 

@@ -6,7 +6,6 @@ import java.io.PrintWriter;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.ZoneId;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -74,11 +73,6 @@ final class ActiveRun implements JobRun {
             held = false;
             startNanos = System.nanoTime();
         }
-    }
-
-    /** Whether the server takes back an attempt that never began without using a retry. Such servers send this field. */
-    boolean canBeGivenBack() {
-        return grant.asMap().containsKey("last_attempt");
     }
 
     /** Stores a verdict whatever happens, and allocates nothing for that. */
@@ -244,11 +238,7 @@ final class ActiveRun implements JobRun {
 
     @Override
     public LocalDate scheduledDate() {
-        Optional<String> zone = grant.string("timezone").filter(name -> !name.isEmpty() && !name.equals("Local"));
-        return grant.string("scheduled_date")
-                .map(LocalDate::parse)
-                .or(() -> zone.map(name -> LocalDate.ofInstant(scheduledAt(), ZoneId.of(name, ZoneId.SHORT_IDS))))
-                .orElseGet(JobRun.super::scheduledDate);
+        return LocalDate.parse(grant.string("scheduled_date").orElseThrow());
     }
 
     @Override

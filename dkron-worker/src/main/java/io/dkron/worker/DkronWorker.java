@@ -358,7 +358,6 @@ public final class DkronWorker implements AutoCloseable {
          * Declares the jobs and starts a worker. If no server responds, it starts all the same and keeps trying.
          *
          * @throws DkronException if a server refuses the token or the declarations
-         * @throws IllegalStateException if a job takes tasks, and the server is too old for them
          */
         public DkronWorker start(JobRegistry jobs) {
             DkronWorker worker = new DkronWorker(this, Objects.requireNonNull(jobs, "jobs"));

@@ -58,9 +58,7 @@ record HttpTaskApi(DkronClient client, String app) implements TaskApi {
             client.runTask(job(name), key, id);
             return true;
         } catch (DkronException e) {
-            // A server without this route also responds with 404.
-            if (e.type().equals(CONFLICT)
-                    || (e.status() == 404 && find(name, key).isEmpty())) {
+            if (Set.of(CONFLICT, "job-not-found", "not-found").contains(e.type())) {
                 return false;
             }
             throw e;
@@ -79,7 +77,7 @@ record HttpTaskApi(DkronClient client, String app) implements TaskApi {
 
     /**
      * Cancels the scheduled or failed task that this change is going to replace. Not if the change has created that task, since
-     * it would not be applied again, and not on an older server, which does not tell.
+     * it would not be applied again.
      *
      * @return false if the task is running, so that the question may come up again
      */

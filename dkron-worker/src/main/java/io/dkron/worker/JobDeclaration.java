@@ -141,7 +141,7 @@ public final class JobDeclaration {
                 && text.strip().equals("-");
         changed.put(field, off ? null : value);
         if (DURATIONS.contains(field) && value instanceof String duration) {
-            changed.put(field, GoDuration.daysAsHours(duration)); // local mode and older servers know no days
+            changed.put(field, GoDuration.daysAsHours(duration)); // local mode knows no days
         }
         changed.values().removeIf(Objects::isNull);
         JsonMap next = JsonMap.of(changed);

@@ -8,7 +8,7 @@ import java.util.Map;
 public final class JobNeed {
     private final String job;
 
-    /** Only those that are set, since older servers refuse keys that they do not know. */
+    /** Only those that are set. */
     private final JsonMap keys;
 
     private JobNeed(String job, JsonMap keys) {

@@ -21,7 +21,7 @@ public interface JobRun {
     /** From 1. */
     int attempt();
 
-    /** Whether no retry is left if this attempt fails. Always false with a server that is too old to tell. */
+    /** Whether no retry is left if this attempt fails. */
     default boolean isLastAttempt() {
         return false;
     }
@@ -30,8 +30,7 @@ public interface JobRun {
     Instant scheduledAt();
 
     /**
-     * The date of {@link #scheduledAt} in the job's time zone; for a follower without one, in that of its pipeline. If an older
-     * server names neither date nor zone, this JVM's zone counts.
+     * The date of {@link #scheduledAt} in the job's time zone; for a follower without one, in that of its pipeline.
      */
     default LocalDate scheduledDate() {
         return LocalDate.ofInstant(scheduledAt(), ZoneId.systemDefault());
@@ -65,7 +64,7 @@ public interface JobRun {
     /**
      * The state of a direct parent when this run was accepted: {@code success}, {@code failed}, {@code tolerated},
      * {@code skipped}, {@code not_reached}, {@code not_needed}, {@code cancelled}, {@code unknown} or {@code pending}. Empty for
-     * any other job, and with a server that is too old to tell.
+     * any other job.
      *
      * @param parent its name as in {@link DkronJob#after}
      */
@@ -73,12 +72,12 @@ public interface JobRun {
         return Optional.empty();
     }
 
-    /** The id of the chain run that this run is a step of; empty outside one, and with a server that is too old to tell. */
+    /** The id of the chain run that this run is a step of; empty outside one. */
     default Optional<String> chainRun() {
         return Optional.empty();
     }
 
-    /** The scheduled instant before {@link #scheduledAt}; empty if there is none, and with a server that is too old to tell. */
+    /** The scheduled instant before {@link #scheduledAt}; empty if there is none. */
     default Optional<Instant> previousScheduledAt() {
         return Optional.empty();
     }

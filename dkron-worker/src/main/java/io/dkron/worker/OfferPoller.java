@@ -39,20 +39,11 @@ final class OfferPoller implements RetryLoop.Step {
         try {
             register();
         } catch (DkronException e) {
-            if (lacksTasks(e)) {
-                throw new IllegalStateException(
-                        "the server does not support tasks; upgrade Dkron first: " + e.getMessage(), e);
-            } else if (REFUSALS.contains(e.status())) {
+            if (REFUSALS.contains(e.status())) {
                 throw e;
             }
             problem = e;
         }
-    }
-
-    private static boolean lacksTasks(DkronException refusal) {
-        return refusal.problem().objects("errors").stream()
-                .anyMatch(error -> error.string("field").orElse("").endsWith("].tasks")
-                        && error.string("message").orElse("").equals("is no field of a job"));
     }
 
     @Override

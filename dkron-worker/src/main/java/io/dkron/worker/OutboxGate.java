@@ -26,7 +26,6 @@ record OutboxGate(OutboxTable table, DataSource database, HttpTaskApi api, Runna
 
     /**
      * Waits until the run may begin, or has ended. After some seconds it gives the run back, so that its slot is free for others.
-     * On an older server that would use a retry, so there it goes on waiting.
      *
      * @return how the run ends instead of beginning
      */
@@ -49,7 +48,7 @@ record OutboxGate(OutboxTable table, DataSource database, HttpTaskApi api, Runna
                 obstacle = "changes of the task cannot be looked up: " + e.getMessage();
                 LOG.log(Level.DEBUG, "task held job=" + run.job() + " key=" + key, e); // the relay warns
             }
-            if (!pause(pauseMs) || (run.canBeGivenBack() && System.nanoTime() - deadline >= 0)) {
+            if (!pause(pauseMs) || System.nanoTime() - deadline >= 0) {
                 return Optional.of(notBegun(obstacle));
             }
         }

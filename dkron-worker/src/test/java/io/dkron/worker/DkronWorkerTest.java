@@ -329,25 +329,23 @@ class DkronWorkerTest {
     }
 
     @Test
-    void theDateIsTheServersOrFollowsFromTheZone() {
-        JsonMap older = JsonMap.of(Map.of("scheduled_at", "2030-01-02T23:00:00Z", "timezone", "Asia/Tokyo"));
-        JsonMap newer = older.with("timezone", "").with("scheduled_date", "2030-01-03");
+    void theServerDecidesTheDate() {
+        JsonMap grant = JsonMap.of(Map.of("scheduled_at", "2030-01-02T23:00:00Z", "scheduled_date", "2030-01-03"));
 
-        assertThat(new ActiveRun("billing", older).scheduledDate()).isEqualTo("2030-01-03");
-        assertThat(new ActiveRun("billing", newer).scheduledDate()).isEqualTo("2030-01-03");
+        assertThat(new ActiveRun("billing", grant).scheduledDate()).isEqualTo("2030-01-03");
     }
 
     @Test
     void theContextOfARunIsEmptyUnlessTheServerSendsIt() {
-        JobRun older = new ActiveRun("billing", JsonMap.of(Map.of()));
-        JobRun newer = new ActiveRun("billing", JsonMap.parse("""
+        JobRun single = new ActiveRun("billing", JsonMap.of(Map.of()));
+        JobRun step = new ActiveRun("billing", JsonMap.parse("""
                 {"chain_run":"17","previous_scheduled_at":"2030-01-02T23:00:00Z",
                  "parent_states":{"billing-find":"tolerated"}}"""));
 
-        assertThat(List.of(older.chainRun(), older.previousScheduledAt(), older.parentState("find")))
+        assertThat(List.of(single.chainRun(), single.previousScheduledAt(), single.parentState("find")))
                 .allMatch(Optional::isEmpty);
-        assertThat(newer.chainRun()).contains("17");
-        assertThat(newer.previousScheduledAt()).contains(Instant.parse("2030-01-02T23:00:00Z"));
-        assertThat(newer.parentState("find")).contains("tolerated");
+        assertThat(step.chainRun()).contains("17");
+        assertThat(step.previousScheduledAt()).contains(Instant.parse("2030-01-02T23:00:00Z"));
+        assertThat(step.parentState("find")).contains("tolerated");
     }
 }

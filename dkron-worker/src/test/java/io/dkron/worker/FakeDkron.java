@@ -28,9 +28,6 @@ final class FakeDkron implements AutoCloseable {
     /** A fault: the request is carried out, but its response is lost. */
     static final int LOSE_RESPONSE = -1;
 
-    /** A fault: the response of a server from before tasks. */
-    static final int NO_TASKS = -2;
-
     static final int NO_FAULT = 0;
 
     /** @param call such as {@code PUT billing-remind/order-17} */
@@ -178,11 +175,7 @@ final class FakeDkron implements AutoCloseable {
         synchronized (this) {
             requests.computeIfAbsent(route, key -> new ArrayList<>()).add(body);
             status = faults.apply(route, body);
-            if (status == NO_TASKS) {
-                status = 400;
-                response =
-                        Map.of("errors", List.of(Map.of("field", "jobs[0].tasks", "message", "is no field of a job")));
-            } else if (status > 0) {
+            if (status > 0) {
                 response = Map.of("detail", "a fault of the test");
             } else if (route.equals("poll") && !registered) {
                 status = 404;

@@ -13,8 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class OutboxGateTest extends OutboxFixture {
-    private static final JsonMap OLD_GRANT = JsonMap.of(Map.of("task", Map.of("key", "a", "payload", "1")));
-    private static final JsonMap GRANT = OLD_GRANT.with("last_attempt", false);
+    private static final JsonMap GRANT = JsonMap.of(Map.of("task", Map.of("key", "a", "payload", "1")));
 
     private final List<Integer> calls = new CopyOnWriteArrayList<>();
     private DkronWorker worker;
@@ -67,22 +66,18 @@ class OutboxGateTest extends OutboxFixture {
         tasks.schedule("remind", TaskRequest.of("a").withReplace(), 1);
         connection.commit();
 
-        assertThat(run("1", OLD_GRANT).string("state")).contains("success");
+        assertThat(run("1", GRANT).string("state")).contains("success");
         assertThat(calls).containsExactly(1);
     }
 
     @Test
-    void whileTheTableCannotBeReadATaskUsesNeitherARetryNorItsTimeout() throws SQLException {
+    void whileTheTableCannotBeReadATaskIsGivenBackWithoutUsingARetry() throws SQLException {
         execute("ALTER TABLE dkron_outbox RENAME TO away");
-        dkron.offer(
-                "of an old server",
-                "remind",
-                OLD_GRANT.with("timeout_ms", 4_000).toString());
 
-        assertThat(run("of a new server", GRANT).asMap()).containsEntry("begun", false);
+        assertThat(run("1", GRANT).asMap()).containsEntry("begun", false);
         assertThat(calls).isEmpty();
         execute("ALTER TABLE away RENAME TO dkron_outbox");
 
-        assertThat(dkron.awaitEnd("of an old server").string("state")).contains("success");
+        assertThat(run("2", GRANT).string("state")).contains("success");
     }
 }

@@ -2,7 +2,6 @@ package io.dkron.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -145,15 +144,6 @@ class TaskMethodsTest {
         assertThat(last.objects("jobs"))
                 .containsExactly(JsonMap.parse("{\"name\": \"count\", \"tasks\": {}}"), JsonMap.parse("""
                         {"name": "ship-items", "retries": 2, "tasks": {"parallel": 3, "rate": "5/s", "limit": 9}}"""));
-    }
-
-    @Test
-    void aServerWithoutTasksFailsTheStart() {
-        dkron.fail((route, body) -> FakeDkron.NO_TASKS);
-
-        assertThatIllegalStateException()
-                .isThrownBy(() -> start(new JobRegistry().addAnnotated(new Shop())))
-                .withMessageContaining("upgrade Dkron");
     }
 
     static Stream<Arguments> invalid() {
