@@ -10,7 +10,7 @@
 
     <artifactId>dkron-spring-boot-starter</artifactId>
     <name>Dkron :: Spring Boot starter</name>
-    <description>Runs methods of Spring beans as jobs, on Spring Boot 3 and 4.</description>
+    <description>Runs methods of Spring beans as jobs, on Spring Boot 3.5 and 4.</description>
 
     <properties>
         <dkron.tests.forks>1</dkron.tests.forks>

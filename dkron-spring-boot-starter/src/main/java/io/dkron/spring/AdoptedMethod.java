@@ -25,14 +25,10 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.support.DefaultScheduledTaskObservationConvention;
 import org.springframework.scheduling.support.ScheduledTaskObservationContext;
 import org.springframework.scheduling.support.ScheduledTaskObservationDocumentation;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Calls a {@code @Scheduled} method with Spring's limits, error handlers and observation, and waits for its work. */
 final class AdoptedMethod implements JobHandler {
-    /** Before 6.1, Spring observes no tasks, and looks for a scheduler only if it has tasks of its own. */
-    static final boolean USES_SCHEDULER = ClassUtils.hasMethod(Scheduled.class, "scheduler");
-
     private final Scheduled scheduled;
     private final Future<ScheduledTaskRegistrar> registrar;
     private final SchedulerGate gate;
@@ -78,12 +74,8 @@ final class AdoptedMethod implements JobHandler {
     @Override
     public void run(JobRun run) throws Exception {
         ScheduledTaskRegistrar tasks = registrar.get();
-        Object result = USES_SCHEDULER
-                ? gate.call(
-                        run,
-                        placeholder -> submit(tasks.getScheduler(), placeholder),
-                        () -> new Observer().invoke(tasks))
-                : invoke();
+        Object result =
+                gate.call(run, placeholder -> submit(tasks.getScheduler(), placeholder), () -> invokeObserved(tasks));
         if (result instanceof Future<?> work) { // outside the gate: it may need the scheduler's thread
             work.get(); // bounded by the job's timeout, which interrupts
         }
@@ -139,20 +131,14 @@ final class AdoptedMethod implements JobHandler {
         }
     }
 
-    /** A class of its own, since Spring 6.0 lacks these types. */
-    private final class Observer {
-        Object invoke(ScheduledTaskRegistrar tasks) throws Exception {
-            ScheduledTaskObservationContext context = new ScheduledTaskObservationContext(bean, method);
-            Observation observation = ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION.observation(
-                    null,
-                    new DefaultScheduledTaskObservationConvention(),
-                    () -> context,
-                    tasks.getObservationRegistry());
-            return observation.observeChecked(() -> {
-                Object result = AdoptedMethod.this.invoke();
-                context.setComplete(true);
-                return result;
-            });
-        }
+    private Object invokeObserved(ScheduledTaskRegistrar tasks) throws Exception {
+        ScheduledTaskObservationContext context = new ScheduledTaskObservationContext(bean, method);
+        Observation observation = ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION.observation(
+                null, new DefaultScheduledTaskObservationConvention(), () -> context, tasks.getObservationRegistry());
+        return observation.observeChecked(() -> {
+            Object result = invoke();
+            context.setComplete(true);
+            return result;
+        });
     }
 }

@@ -145,9 +145,6 @@ final class ScheduledAdopter extends ScheduledAnnotationBeanPostProcessor {
             warn("thread-local values of the TaskDecorator " + decorator
                     + " do not reach adopted methods; set them in a JobInterceptor");
         }
-        if (!AdoptedMethod.USES_SCHEDULER) {
-            warn("before Spring Boot 3.2, adopted methods run in parallel and without Spring's error handlers");
-        }
     }
 
     /** A claimed run that waits for a thread would be lost with this instance, so claim no more than the scheduler can run. */
@@ -200,8 +197,7 @@ final class ScheduledAdopter extends ScheduledAnnotationBeanPostProcessor {
                                 + " after an initialDelay; if every instance needs it, use dkron.keep-local");
                     }
                     beans.getBean(JobRegistry.class).add(declared, handler(job.name(), scheduled, method, bean));
-                    if (AdoptedMethod.USES_SCHEDULER
-                            && scheduled.scheduler().isEmpty()
+                    if (scheduled.scheduler().isEmpty()
                             && !JobScanner.isAsync(method)
                             && !Future.class.isAssignableFrom(method.getReturnType())) {
                         onDefaultScheduler.add(job.name());

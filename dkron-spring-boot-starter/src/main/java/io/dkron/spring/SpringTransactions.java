@@ -124,7 +124,7 @@ final class SpringTransactions implements OutboxTransactions {
         } else if (mayBeInNewTransaction(insert)) {
             throw new SQLException(
                     "in a callback beside another transaction, Spring does not tell whether the connection's"
-                            + " transaction has ended; this needs Spring Boot 3.2 and a transaction manager that is a bean");
+                            + " transaction has ended; this needs a transaction manager that is a bean");
         } else {
             PendingActions.current().storeAfterCommit(reusable ? insert : unbound);
         }

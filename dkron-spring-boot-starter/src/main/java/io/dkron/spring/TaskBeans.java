@@ -78,9 +78,7 @@ final class TaskBeans {
         } else {
             tasks.outboxIfPresent(database);
         }
-        if (hasClass("org.springframework.transaction.TransactionExecutionListener")) {
-            TransactionObserver.install(beans);
-        }
+        TransactionObserver.install(beans);
     }
 
     private static DkronTasks.Builder builder(BeanFactory beans, SpringSettings settings, JobRegistry jobs) {

@@ -12,7 +12,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * Gives each transaction its {@link PendingActions} as it begins, so that they know for certain whether it has ended, and which
- * connection is its own. Loaded only with Spring 6.1 or later.
+ * connection is its own.
  */
 final class TransactionObserver implements TransactionExecutionListener, BeanPostProcessor {
     private static final ThreadLocal<List<Object>> BOUND_BEFORE = new ThreadLocal<>();

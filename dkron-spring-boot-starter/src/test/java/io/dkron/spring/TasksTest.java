@@ -242,7 +242,7 @@ class TasksTest {
         assertSent(tasks, "PUT kept");
     }
 
-    /** As before Spring Boot 3.2. The row could only follow the commit, and a crash in between would lose it. */
+    /** The row could only follow the commit, and a crash in between would lose it. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anUnobservedTransactionInACallbackIsRefusedBesideAnotherDatabase(boolean asListener) {
@@ -263,7 +263,7 @@ class TasksTest {
             }
         }));
 
-        assertThat(errors).singleElement().asString().contains("needs Spring Boot 3.2");
+        assertThat(errors).singleElement().asString().contains("needs a transaction manager that is a bean");
         assertThat(sql.queryForList("SELECT id FROM orders")).isEmpty();
         assertSent(tasks);
     }
