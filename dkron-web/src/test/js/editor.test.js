@@ -80,7 +80,7 @@ test('a job that cannot be saved yet shows its firings all the same', async (t) 
         if (url.startsWith('/v1/members')) {
             return { data: ['n1', 'n2', 'n3'] };
         }
-        return body.name === 'preview' ? { data: { valid: true, warnings: ['no executor'], schedule } }
+        return body.name === 'preview' ? { data: { valid: true, field_warnings: [{ field: 'executor', message: 'no executor' }], schedule } }
             : { status: 400, data: { errors: [{ field: 'name', message: 'name cannot be empty' }] } };
     });
     const result = await new Promise((resolve) => { new Check(() => ({ schedule: '@hourly', tags: { role: 'web:2' } }), resolve).soon(); });
@@ -97,7 +97,7 @@ for (const [kind, extra] of [['is disabled', { disabled: true }], ['has a fault 
                 return { data: [] };
             }
             return retries < 0 ? { status: 400, data: { errors: [{ field: 'retries', message: 'no' }] } }
-                : { data: { warnings: [], schedule: disabled ? null : { exclude, only, on_excluded, every_weeks } } };
+                : { data: { field_warnings: [], schedule: disabled ? null : { exclude, only, on_excluded, every_weeks } } };
         });
         const result = await new Promise((resolve) => { new Check(() => ({ name: 'a', schedule: '@daily', ...days, ...extra }), resolve).soon(); });
         assert.deepEqual(result.schedule, days);
@@ -111,7 +111,7 @@ test('a refusal that names no field is told as such, not as a failed check', asy
 });
 
 test('only nodes that run containers count as targets of a container job', async (t) => {
-    server(t, (url) => ({ data: url.startsWith('/v1/members') ? ['n1', 'n2'] : { warnings: [] } }));
+    server(t, (url) => ({ data: url.startsWith('/v1/members') ? ['n1', 'n2'] : { field_warnings: [] } }));
     const executors = [{ name: 'docker', members: ['n2', 'n3'] }];
     const result = await new Promise((resolve) => { new Check(() => ({ name: 'a', executor: 'docker' }), resolve, executors).soon(); });
     assert.deepEqual(result.targets, { names: ['n2'], run: 1 });
@@ -124,7 +124,7 @@ test('a schedule that is wrong has no firings, and is asked for once', async (t)
 });
 
 test('of questions that overtake each other the last one is answered', async (t) => {
-    server(t, (url, body) => (url.startsWith('/v1/members') ? { data: [] } : { data: { warnings: [body.name], schedule: null } }));
+    server(t, (url, body) => (url.startsWith('/v1/members') ? { data: [] } : { data: { field_warnings: [{ field: '', message: body.name }], schedule: null } }));
     let name = 'first';
     const results = [];
     await new Promise((resolve) => {
@@ -148,7 +148,7 @@ for (const [refused, missing] of [['/v1/jobs', 'schedule'], ['/v1/members', 'tar
             if (down && url.startsWith(refused)) {
                 return { status: 503, data: { title: 'no leader' } };
             }
-            return url.startsWith('/v1/members') ? { data: ['n1'] } : { data: { warnings: [], schedule: { next: [] } } };
+            return url.startsWith('/v1/members') ? { data: ['n1'] } : { data: { field_warnings: [], schedule: { next: [] } } };
         });
         let told;
         const next = () => new Promise((resolve) => {

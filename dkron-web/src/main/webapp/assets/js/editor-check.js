@@ -88,8 +88,7 @@ export class Check {
         const clean = { faults: [], warnings: [], schedule: null, failure: null, refusal: '' };
         try {
             const { data } = await this.#post(`/v1/jobs/validate?count=${FIRINGS}${this.#isNew() ? '&safe_values' : ''}`, job, signal);
-            const warnings = data.field_warnings ?? data.warnings.map((message) => ({ field: '', message })); // an older server names no fields
-            return { ...clean, warnings, schedule: job.disabled ? await this.#preview({ ...job, disabled: false }, signal) : data.schedule };
+            return { ...clean, warnings: data.field_warnings, schedule: job.disabled ? await this.#preview({ ...job, disabled: false }, signal) : data.schedule };
         } catch (failure) {
             if (!(failure instanceof ApiError)) {
                 throw failure;

@@ -4,7 +4,7 @@ import { account } from './account.js';
 import { editPage, jobApi, jobPage, readPath } from './address.js';
 import { about } from './actions.js';
 import { quarantineOf } from './alert-banner.js';
-import { ApiError, request } from './api.js';
+import { ApiError, get, request } from './api.js';
 import { readText, runsOnAllNodes, sameJob, textOf, warningsIn } from './definition.js';
 import { needsLeader } from './cluster.js';
 import { bdi, el, setChildren, setText } from './dom.js';
@@ -16,7 +16,7 @@ import { covers, editGrants, grantFaults, limitsText, prefilled } from './editor
 import { OpenedJob } from './editor-opened.js';
 import { DraftStorage } from './editor-storage.js';
 import { icon } from './icons.js';
-import { installed, secretKeysOf } from './installed.js';
+import { secretKeysOf } from './installed.js';
 import { jobFields, loadJobFields } from './job-fields.js';
 import { versionOf } from './job-version.js';
 import { announce, note } from './news.js';
@@ -73,7 +73,7 @@ class Editor extends Page {
         const source = this.name ?? this.copied;
         const [found, executors, processors] = await Promise.all([
             source === null ? null : request(jobApi(source), { signal }),
-            this.draft ? [] : installed('/v1/executors', signal), this.draft ? [] : installed('/v1/processors', signal),
+            this.draft ? [] : get('/v1/executors', { signal }), this.draft ? [] : get('/v1/processors', { signal }),
             loadJobFields(signal),
         ]);
         return { job: found?.data ?? null, version: found && versionOf(found.response), executors, processors };

@@ -1,24 +1,7 @@
 // What executors and processors are installed, and which of their settings are secret.
 
-import { ApiError, request } from './api.js';
-
 /** Names of settings that probably hold a secret. The two exceptions hold only names of secrets. */
 export const SECRET_BY_NAME = /^(?!env_secrets$|registry_secret$).*(?:pass|secret|token|credential|apikey|api_key|authorization)/is;
-
-/**
- * The installed executors or processors. Servers of older versions do not tell; then settings are rows of keys and
- * values.
- */
-export async function installed(url, signal) {
-    try {
-        return (await request(url, { signal })).data;
-    } catch (failure) {
-        if (failure instanceof ApiError && failure.status === 404) {
-            return [];
-        }
-        throw failure;
-    }
-}
 
 /** Tells of an executor or processor and a key whether that setting is declared secret. */
 export function secretKeysOf(offers) {

@@ -16,7 +16,7 @@ export const UPCOMING = 10;
 /**
  * The job's schedule with the runs that will really start: its own list ignores suspensions and jitter.
  * @param {Schedule} schedule
- * @param {{upcoming?: string[], reasons: {state: string}[]}} [situation] missing from an older server
+ * @param {{upcoming?: string[], reasons: {state: string}[]}} [situation] missing if it could not be read
  * @returns {Schedule}
  */
 export function effectiveSchedule(schedule, situation) {

@@ -12,7 +12,7 @@ import { bdi, el, foldButton, instantNode, setChildren, setText } from './dom.js
 import { DurationChart, statusSeries, summary } from './duration-chart.js';
 import { code, fact, pairs, parentLinks } from './facts.js';
 import { icon } from './icons.js';
-import { installed, masked, secretKeysOf } from './installed.js';
+import { masked, secretKeysOf } from './installed.js';
 import { aboutNodes, metadataLinks } from './job-about.js';
 import { ResumableSteps, historyRows, queuedRows, readHistory } from './job-history.js';
 import { roleRefusal, runRefusal } from './job-permissions.js';
@@ -26,7 +26,6 @@ import { Page } from './page.js';
 import { applyJob, groups, putExecution, unfinished } from './patch.js';
 import { navigate, prefixed } from './prefix.js';
 import { RANGE_NAMES, goSpan, inRange, readRange } from './scale.js';
-import { situationOf } from './situation.js';
 import { chip, lookOf, setChip, statusIcon, statusWord } from './status.js';
 import { plain } from './text.js';
 import { eachSecond } from './ticker.js';
@@ -97,7 +96,7 @@ class Job extends Page {
             get(`${jobApi(this.name, 'schedule')}?count=${UPCOMING}`, { signal }),
             get(`${jobApi(this.name, 'missed')}?_end=${MISSED}`, { signal }),
             this.tab === 'changes' ? this.#readRevisions(signal) : this.revisions ?? null,
-            this.isSecret ?? Promise.all(['/v1/executors', '/v1/processors'].map((url) => installed(url, signal))).then((offers) => secretKeysOf(offers.flat())),
+            this.isSecret ?? Promise.all(['/v1/executors', '/v1/processors'].map((url) => get(url, { signal }))).then((offers) => secretKeysOf(offers.flat())),
             LOADED_TABS.includes(this.tab) ? this.#readTab(this.tab, signal) : null,
             this.#readPending(signal),
             this.tab === 'definition' ? this.#loadDefinitionView(signal) : null,
@@ -352,8 +351,9 @@ class Job extends Page {
         countIn(this, Date.now());
     }
 
+    /** If the situation could not be read yet, the job's own fields stand in for it. */
     #situation() {
-        return this.pending.situation ?? situationOf(this.job);
+        return this.pending.situation ?? { state: this.job.status, message: '', reasons: [], next_run: this.job.next };
     }
 
     /** A job without a zone of its own has that of its parents or of the servers. */

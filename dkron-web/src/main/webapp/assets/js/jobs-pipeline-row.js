@@ -4,14 +4,14 @@ import { jobPage, listPage, pipelinePage } from './address.js';
 import { bdi, el, setChildren, setText } from './dom.js';
 import { scheduleOf } from './jobs-row.js';
 import { prefixed } from './prefix.js';
-import { situationOf } from './situation.js';
 import { chip } from './status.js';
 import { instant, until } from './time.js';
 import { say, sayCount } from './words.js';
 
 /**
  * @typedef {{name: string, jobs: number, state: string, worst_job: string}} Folded
- * @typedef {{name: string, owner?: string, schedule: string, timezone?: string, status: string, next: string, pipeline: Folded}} FirstJob
+ * @typedef {{name: string, owner?: string, schedule: string, timezone?: string, pipeline: Folded,
+ *     situation: import('./situation.js').Situation}} FirstJob
  * @typedef {{state: object, go: (change: object) => void}} List
  */
 
@@ -43,9 +43,9 @@ export class PipelineRow {
         setChildren(this.link, `${jobs} ${name}`, () => [bdi(name), el('span', { class: 'muted below' }, sayCount('jobs.pipeline', jobs))]);
         setChildren(this.#status, `${state} ${worst}`, () => [el('div', {}, chip(state)),
             ['success', 'untriggered'].includes(state) ? [] : el('p', {}, el('a', { href: jobPage(worst) }, bdi(worst)))]);
-        setChildren(this.#schedule, JSON.stringify([job.schedule, job.timezone, situationOf(job).schedule_description]), () => scheduleOf(job));
+        setChildren(this.#schedule, JSON.stringify([job.schedule, job.timezone, job.situation.schedule_description]), () => scheduleOf(job));
         setChildren(this.#owner, String(job.owner), () => bdi(job.owner ?? ''));
-        this.#nextRun = instant(situationOf(job).next_run);
+        this.#nextRun = instant(job.situation.next_run);
     }
 
     /** @param {number} now */

@@ -10,7 +10,7 @@ import { icon } from './icons.js';
 import { roleRefusal, runRefusal } from './job-permissions.js';
 import { announce, note } from './news.js';
 import { navigate } from './prefix.js';
-import { HELD, lastRunTime, resumeLinks, situationOf } from './situation.js';
+import { HELD, lastRunTime, resumeLinks } from './situation.js';
 import { chip, setChip } from './status.js';
 import { plain } from './text.js';
 import { ago, everyZone, instant, until } from './time.js';
@@ -63,8 +63,8 @@ export class JobRow {
         this.job = job;
         setChildren(this.link, `${job.displayname}`, () => (job.displayname
             ? [bdi(job.displayname), el('span', { class: 'muted mono below' }, bdi(this.name))] : bdi(this.name)));
-        this.#drawSituation(situationOf(job));
-        setChildren(this.schedule, JSON.stringify([job.schedule, job.parent_job, job.needs, job.timezone, situationOf(job).schedule_description]), () => scheduleOf(job));
+        this.#drawSituation(job.situation);
+        setChildren(this.schedule, JSON.stringify([job.schedule, job.parent_job, job.needs, job.timezone, job.situation.schedule_description]), () => scheduleOf(job));
         this.cells.show(job.recent ?? []);
         setChildren(this.owner, String(job.owner), () => (job.owner ? this.#ownerLink(job.owner) : []));
         this.node.classList.toggle('off', job.disabled);
@@ -104,7 +104,7 @@ export class JobRow {
     }
 
     count(now) {
-        const { last_run: last, next_run: next, next_retry: retry, next_message: why, tasks } = situationOf(this.job);
+        const { last_run: last, next_run: next, next_retry: retry, next_message: why, tasks } = this.job.situation;
         const at = instant(retry ?? next);
         const task = instant(tasks?.first_due_at);
         setText(this.last, last ? ago(lastRunTime(last), now) : '');
@@ -133,7 +133,7 @@ export function scheduleOf(job) {
         return [el('span', { class: 'muted' }, say('schedule.after'), ' '), bdi(needsOf(job).map((need) => need.job).join(', '))];
     }
     const expression = bdi(job.schedule, { class: 'mono' });
-    const words = situationOf(job).schedule_description; // missing from an older server
+    const words = job.situation.schedule_description;
     const zone = job.timezone ? [words ? ' \u00b7 ' : '', bdi(job.timezone)] : [];
     return [words ? bdi(words, { class: 'schedule-text', title: plain(words) }) : expression,
         words || job.timezone ? el('span', { class: 'muted below' }, words ? expression : [], zone) : []];

@@ -12,8 +12,8 @@ export class WarningPanel {
     #list = el('ul', { class: 'cluster-warnings' });
     node = panel('h-warnings', say('overview.warnings'), null, this.#list);
 
-    /** @param {{total: number, items: Warning[]}} [warnings] missing from servers of older versions */
-    show({ total, items } = { total: 0, items: [] }) {
+    /** @param {{total: number, items: Warning[]}} warnings */
+    show({ total, items }) {
         this.node.hidden = total === 0;
         setChildren(this.#list, JSON.stringify([total, items]), () => [
             ...items.map(warningRow),

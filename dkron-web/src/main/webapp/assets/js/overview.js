@@ -176,7 +176,7 @@ class Overview extends Page {
         const store = state.store_status ?? 'ok';
         const leader = this.#leader();
         const well = leader !== '' && store === 'ok' && !members.failed;
-        const spare = state.spare_servers ?? null; // missing from servers of older versions
+        const spare = state.spare_servers;
         const parts = [
             leader ? null : say('live.leaderless'),
             store === 'ok' ? null : `${say('overview.store')} ${say('overview.store.away')}`,

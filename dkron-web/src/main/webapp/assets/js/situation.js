@@ -21,15 +21,6 @@ const MAX_JOB_LINKS = 3;
 const part = encodeURIComponent;
 
 /**
- * During an upgrade, an older server may answer without a situation.
- * @param {{situation?: Situation, status: string, next: string}} job
- * @returns {Situation}
- */
-export function situationOf(job) {
-    return job.situation ?? { state: job.status, message: '', reasons: [], next_run: job.next };
-}
-
-/**
  * @param {string} href
  * @param {...unknown} content
  * @returns {HTMLElement}
