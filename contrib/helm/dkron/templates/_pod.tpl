@@ -217,14 +217,14 @@ spec:
         {{- if and (has $service.type (list "NodePort" "LoadBalancer")) (not $service.allowPlainHttp) }}
         {{- fail "Passwords would reach this Service in clear text. Use --set server.tls.secret=NAME, or behind a proxy with HTTPS --set service.allowPlainHttp=true" }}
         {{- end }}
-        - {name: DKRON_ALLOW_PLAIN_HTTP, value: "true"} # not a flag, which an older image would refuse
+        - {name: DKRON_ALLOW_PLAIN_HTTP, value: "true"} # not a flag, which the image of 1.0.0 would refuse
         {{- end }}
         {{- else if $keySecret.name }}
         - name: DKRON_ENCRYPT
           valueFrom: {secretKeyRef: {name: {{ quote $keySecret.name }}, key: {{ $keySecret.key | default "agent-key" | quote }}}}
         {{- end }}
         {{- if eq $kind "Deployment" }}
-        - {name: DKRON_REPLACEABLE, value: "true"} # not a flag, which an older image would refuse
+        - {name: DKRON_REPLACEABLE, value: "true"}
         {{- end }}
         {{- range $own.env }}
         - {{ toJson . }}
