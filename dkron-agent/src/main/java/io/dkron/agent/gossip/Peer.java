@@ -41,7 +41,7 @@ public static final String JOBS_HEAP = "jobs-heap";
     /** Attribute of every node. A leader of 1.0.0 gives tasks only to nodes that have it. */
     public static final String TASKS = "tasks";
 
-    /** Attribute of a node whose RPC port speaks TLS; older versions lack it, and also nodes without key or certificate. */
+    /** Attribute of a node whose RPC port speaks TLS. Only nodes of 1.0.0 read it: they call others in clear text. */
     public static final String RPC_TLS = "rpc-tls";
     /** Value of {@link #RPC_TLS} for a node that has an agent key in place of the cluster's. */
     public static final String AGENT_KEY = "agent-key";
