@@ -72,7 +72,9 @@ class MembershipTest extends SeveralServers {
 
         voters(a, 3);
         copied("meanwhile");
-        assertThat(a.group().operations().status().servers()).map(RaftOperations.Server::id).doesNotContain(old);
+        assertThat(a.group().operations().status().servers())
+                .map(RaftOperations.Server::id)
+                .doesNotContain(old);
     }
 
     @Test

@@ -218,7 +218,7 @@ class BackupRestoreTest {
                 () -> node.restore(Arrays.copyOf(backup, backup.length - 1), REPLACE),
                 Reason.INVALID_FILE,
                 "incomplete");
-        assertFails(() -> node.restore(ofLaterVersion, REPLACE), Reason.NEEDS_UPGRADE, "time-travel");
+        assertFails(() -> node.restore(ofLaterVersion, REPLACE), Reason.NEEDS_UPGRADE, "a later format");
         assertFails(
                 () -> node.server.backupRestores().restore(new ByteArrayInputStream(backup), 10, REPLACE),
                 Reason.TOO_LARGE,

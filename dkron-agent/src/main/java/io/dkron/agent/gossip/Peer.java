@@ -37,7 +37,7 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
     public static final String FEATURES = "features";
 
     /** Attribute of a server: the bytes that it has for jobs. */
-public static final String JOBS_HEAP = "jobs-heap";
+    public static final String JOBS_HEAP = "jobs-heap";
     /** Attribute of every node. A leader of 1.0.0 gives tasks only to nodes that have it. */
     public static final String TASKS = "tasks";
 
@@ -98,8 +98,7 @@ public static final String JOBS_HEAP = "jobs-heap";
      * for one that was not heard of since this node started, {@code left} only for one that left for good.
      */
     public Member outlook() {
-        Member known =
-                listed().withExecutors(executors()).withJobsHeap(jobsHeap());
+        Member known = listed().withExecutors(executors()).withJobsHeap(jobsHeap());
         if (attributes.containsKey(UNHEARD)) {
             return known.in(MemberStatus.NONE);
         }

@@ -80,6 +80,13 @@ public final class StatusCommand extends ApiCommand {
                     Fields.text(run, "job") + ": execution " + Fields.text(run, "execution") + " is "
                             + Fields.text(run, "state")));
         }
+        List<String> older = Fields.strings(cluster, "older_servers");
+        if (!older.isEmpty()) {
+            rows.add(row(
+                    "Upgrade",
+                    "still to be upgraded: " + String.join(", ", older) + "; the store has format "
+                            + Fields.number(cluster, "format")));
+        }
         Map<String, Object> backups = Fields.object(overview, "backups");
         if (!backups.isEmpty()) {
             rows.add(row("Backups", backups(backups)));

@@ -167,26 +167,21 @@ public record Member(
 
     /** This member with another status. */
     public Member in(MemberStatus other) {
-        return new Member(
-                id, name, address, port, rpcPort, server, tags, other, journalId, executors, jobsHeap);
+        return new Member(id, name, address, port, rpcPort, server, tags, other, journalId, executors, jobsHeap);
     }
 
     /** This member with other tags. */
     public Member withTags(SortedMap<String, String> other) {
-        return new Member(
-                id, name, address, port, rpcPort, server, other, status, journalId, executors, jobsHeap);
+        return new Member(id, name, address, port, rpcPort, server, other, status, journalId, executors, jobsHeap);
     }
 
     /** This member with the executors that it announces. */
     public Member withExecutors(Set<String> names) {
-        return new Member(
-                id, name, address, port, rpcPort, server, tags, status, journalId, names, jobsHeap);
+        return new Member(id, name, address, port, rpcPort, server, tags, status, journalId, names, jobsHeap);
     }
 
     /** This member with the bytes for jobs that it announces. */
     public Member withJobsHeap(long bytes) {
-        return new Member(
-                id, name, address, port, rpcPort, server, tags, status, journalId, executors, bytes);
+        return new Member(id, name, address, port, rpcPort, server, tags, status, journalId, executors, bytes);
     }
-
 }

@@ -73,7 +73,7 @@ public final class CommandTypes {
                     .dependsOn(cancel ->
                             cancel.id().isPresent() ? Stream.empty() : Stream.of(ChangeTarget.runs(cancel.job())))
                     .sentInOwnMessage(),
-            // It is remembered as a cancellation, since it must work under hold-features.
+            // It is remembered as a cancellation, as in the stored records of 1.0.0.
             once(Event.SettleRuns.class, Kind.CANCEL)
                     .needs(Role.RUN)
                     .forJob(Event.SettleRuns::job)

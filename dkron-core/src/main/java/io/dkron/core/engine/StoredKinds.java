@@ -267,6 +267,7 @@ public final class StoredKinds {
             .namedBy(PeriodJoin::name)
             .ifDamaged("its job waits for all parents of that period again")
             .readAtTakeover());
+
     public static final StoredKind<PendingResult> PENDING_RESULTS = register(StoredKind.of(
                     "pending-result",
                     "_dkron/pending-results/",
@@ -335,6 +336,7 @@ public final class StoredKinds {
                     USER_DATA,
                     Codec.of(turn -> TEXT.write(turn.text()), value -> PartitionTurn.parse(TEXT.read(value))))
             .ifDamaged("two tasks of its partition may run at once"));
+
     public static final StoredKind<WorkFault> QUARANTINE = register(
             StoredKind.of("quarantine", "_dkron/quarantine/", LEADER_STATE, Codec.of(WorkFault::write, WorkFault::read))
                     .namedBy(fault -> fault.owner().key())

@@ -46,9 +46,7 @@ final class ExtremeBench {
     ExtremeBench(long seed) {
         random = new Random(seed);
         bench.settings = bench.settings.telling(NoticeRules.NONE.on(EnumSet.allOf(Notification.Channel.class)));
-        bench.members(
-                bench.member("node1", Map.of("role", "db")),
-                bench.member("node2", Map.of("role", "db")));
+        bench.members(bench.member("node1", Map.of("role", "db")), bench.member("node2", Map.of("role", "db")));
         bench.restart(MissedFirings.Reason.DOWN);
         put(StoredKinds.POOLS, "db", new Pool("db", 1_000_000, List.of()));
         put(StoredKinds.SECRETS, "deploy-hook", new Secret("deploy-hook", "c2VhbGVk", "k1", List.of(), now(), ""));

@@ -115,15 +115,7 @@ final class SimulatedAgent {
             tags.put(Member.SLOTS_TAG, Integer.toString(slots));
         }
         return new Member(
-                        "id-" + node.name,
-                        node.name,
-                        "127.0.0.1",
-                        8946,
-                        6868,
-                        node.server,
-                        tags,
-                        status,
-                        ids.getFirst());
+                "id-" + node.name, node.name, "127.0.0.1", 8946, 6868, node.server, tags, status, ids.getFirst());
     }
 
     /** The machine is lost with its journal and all that ran. */

@@ -101,8 +101,7 @@ public final class SituationBench {
     public void far(MemberStatus status) {
         bench.members(
                 bench.member("node1"),
-                bench.member("far", Map.of(Member.SLOTS_TAG, "1"))
-                        .in(status));
+                bench.member("far", Map.of(Member.SLOTS_TAG, "1")).in(status));
     }
 
     /** Starts or queues a run. */

@@ -64,7 +64,7 @@ final class StallChecker implements Checker {
         if (watch.isOpen(Alert.Kind.WORK_STALLED)
                 && !boundToGoneAgent.contains(job.state().uid())
                 && agents.stream()
-                        .anyMatch(agent ->  agent.node.works()
+                        .anyMatch(agent -> agent.node.works()
                                 && !agent.node.draining
                                 && agent.node.unchanged().compareTo(NOTICED) > 0)) {
             history.violation("P50 stalled though its machine works: " + job.name());

@@ -154,7 +154,7 @@ class TasksTest extends TaskFixture {
         bench.pass(Duration.ofMinutes(1));
         assertThat(running()).isEmpty();
 
-bench.toggle("remind");
+        bench.toggle("remind");
         bench.pass(Duration.ofSeconds(1));
         assertThat(running()).containsExactly("a", "b");
     }

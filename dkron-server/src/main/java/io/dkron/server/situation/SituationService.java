@@ -64,10 +64,12 @@ public record SituationService(
         List<PlacementService.Verdict> available = placement.explain(job).stream()
                 .filter(node -> node.exclusion().isEmpty())
                 .toList();
-if (available.isEmpty()) {
-return TaskSource.Nodes.NONE;
+        if (available.isEmpty()) {
+            return TaskSource.Nodes.NONE;
         }
-        return available.stream().allMatch(PlacementService.Verdict::full) ? TaskSource.Nodes.FULL : TaskSource.Nodes.READY;
+        return available.stream().allMatch(PlacementService.Verdict::full)
+                ? TaskSource.Nodes.FULL
+                : TaskSource.Nodes.READY;
     }
 
     /** For one request. They are the same for every caller, who must be shown only those of visible jobs. */

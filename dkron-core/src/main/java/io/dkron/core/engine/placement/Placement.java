@@ -103,9 +103,7 @@ public final class Placement {
     }
 
     private List<Member> nodesForTasks(JobDefinition job) {
-        return TargetSelector.wantsMoreThan(0, job.tags())
-                ? available(job)
-                : List.of();
+        return TargetSelector.wantsMoreThan(0, job.tags()) ? available(job) : List.of();
     }
 
     private List<Member> withRoom(List<Member> nodes, JobDefinition job, ToIntFunction<String> reserved) {
@@ -116,11 +114,7 @@ public final class Placement {
 
     /** A node for the job's tasks, although it may be full. */
     public Optional<Member> anyForTask(JobEntry entry) {
-        return canPlace(entry.definition())
-                ? best(
-                        entry,
-                        available(entry.definition()))
-                : Optional.empty();
+        return canPlace(entry.definition()) ? best(entry, available(entry.definition())) : Optional.empty();
     }
 
     /** Whether {@link #choose} would find a node. */
@@ -392,9 +386,8 @@ public final class Placement {
                 closed.add(node); // it has its own part of the run, or has seen this run key
             }
         }
-        List<Member> open = available(job).stream()
-                .filter(m -> !closed.contains(m.name()))
-                .toList();
+        List<Member> open =
+                available(job).stream().filter(m -> !closed.contains(m.name())).toList();
         List<Member> unused =
                 open.stream().filter(m -> !used.contains(m.name())).toList();
         return unused.isEmpty() ? open : unused;

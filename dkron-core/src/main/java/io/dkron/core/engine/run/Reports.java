@@ -26,9 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Takes the results that agents report, and has the job's processors handle the output first. Each result counts once: a
@@ -201,7 +198,9 @@ public final class Reports {
     }
 
     private static Termination termination(RunReport report) {
-        return report.termination().equals(Termination.NONE) ? Termination.impliedBy(report.state()) : report.termination();
+        return report.termination().equals(Termination.NONE)
+                ? Termination.impliedBy(report.state())
+                : report.termination();
     }
 
     /** A start after the end is by a clock that was set back since; the record's start was moved to the new time. */

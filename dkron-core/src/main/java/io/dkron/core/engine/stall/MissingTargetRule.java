@@ -128,7 +128,7 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
                                 .map(tag -> tag.getKey() + "=" + TargetSelector.value(tag.getValue()))
                                 .toList())
                 : nodes.stream().map(node -> "node " + node.name()).collect(Collectors.toSet());
-        return new StallFinding(head + ofNodes( nodes) + tail, causes, false);
+        return new StallFinding(head + ofNodes(nodes) + tail, causes, false);
     }
 
     private String ofWorkers(WorkerTarget method) {
@@ -141,7 +141,7 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
                 : none + " takes them: it hangs, or settled runs hold its threads. Restart the application.";
     }
 
-    private String ofNodes( List<Member> matching) {
+    private String ofNodes(List<Member> matching) {
         List<Member> absent = matching.stream().filter(node -> !node.alive()).toList();
         String cause = switch (absent.size()) {
             case 0 -> "no node matches the job";
