@@ -5,7 +5,6 @@ import io.dkron.agent.executor.call.CallTls;
 import io.dkron.agent.pem.OutboundTls;
 import io.dkron.core.job.HeaderLines.Header;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -15,10 +14,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.hc.core5.http.HttpException;
 
 /**
  * The client of http jobs for other callers, such as webhooks: the same URLs and proxies, one connection for each request,
@@ -75,21 +75,39 @@ public final class BlockingHttpClient implements AutoCloseable {
         URI url = Urls.parse(request.url());
         List<Header> headers = HttpJob.completed(request.headers(), url, request.body().length);
         HttpStep step = new HttpStep(Urls.withoutUser(url), request.method(), request.body(), headers, 0);
-        Collector collector = new Collector();
-        HttpTransport.Call call = transport().prepare(step, CallTls.of(Map.of()), collector);
+        HttpTransport shared = transport();
+        Future<Response> response = shared.requests().submit(() -> exchange(shared, step));
         try {
-            call.start();
-            return collector.response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof BadConfigException cause) {
+                throw cause;
+            }
             throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
         } finally {
-            call.abort();
+            response.cancel(true);
+        }
+    }
+
+    private static Response exchange(HttpTransport transport, HttpStep step)
+            throws IOException, HttpException, BadConfigException {
+        try (HttpTransport.Response response = transport.send(step, CallTls.of(Map.of()))) {
+            byte[] body = response.body().readNBytes(MAX_BODY);
+            if (body.length < MAX_BODY) {
+                response.markComplete();
+            }
+            return new Response(
+                    response.status(),
+                    response.header("Content-Type"),
+                    response.contentEncoding(),
+                    response.header("Retry-After"),
+                    body);
         }
     }
 
     private synchronized HttpTransport transport() {
         if (transport.isEmpty()) {
-            transport = Optional.of(new HttpTransport(proxies, tls));
+            transport = Optional.of(new HttpTransport(proxies, tls, IdleConnectionPool.MAX_IDLE));
         }
         return transport.get();
     }
@@ -97,40 +115,5 @@ public final class BlockingHttpClient implements AutoCloseable {
     @Override
     public synchronized void close() {
         transport.ifPresent(HttpTransport::close);
-    }
-
-    private static final class Collector implements ResponseHandler {
-        final CompletableFuture<Response> response = new CompletableFuture<>();
-        private final ByteArrayOutputStream body = new ByteArrayOutputStream();
-        private int status;
-        private String contentType = "";
-        private String contentEncoding = "";
-        private String retryAfter = "";
-
-        @Override
-        public void onHead(Head head) {
-            status = head.status();
-            contentType = head.contentType();
-            contentEncoding = head.contentEncoding();
-            retryAfter = head.retryAfter();
-        }
-
-        @Override
-        public void onData(byte[] bytes) {
-            body.write(bytes, 0, Math.min(bytes.length, MAX_BODY - body.size()));
-            if (body.size() == MAX_BODY) {
-                onEnd();
-            }
-        }
-
-        @Override
-        public void onEnd() {
-            response.complete(new Response(status, contentType, contentEncoding, retryAfter, body.toByteArray()));
-        }
-
-        @Override
-        public void onFailure(Exception error) {
-            response.completeExceptionally(error);
-        }
     }
 }

@@ -3,66 +3,49 @@ package io.dkron.agent.executor.http;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dkron.agent.disk.PrivateFiles;
-import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
+import java.io.PushbackInputStream;
+import java.io.Reader;
 import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CodingErrorAction;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.apache.hc.client5.http.entity.DeflateInputStream;
 import org.apache.hc.core5.http.ContentType;
 
-/**
- * Decompresses a response body and converts its text to UTF-8. For one thread at a time, except {@link #close}.
- *
- * <p>A compressed body is collected in a file and unpacked at its end by the JDK. HttpClient's streaming decoder checks
- * neither checksum nor length, so a truncated body would count as complete.
- */
-final class BodyDecoder implements AutoCloseable {
+/** Decompresses a response body as it arrives, and converts its text to UTF-8. For one thread at a time. */
+final class BodyDecoder {
     /** Limit of a compressed body, packed and unpacked: a megabyte of gzip can hold a gigabyte. */
     static final long MAX_BYTES = 256L << 20;
 
-    private static final int BUFFER = 32 << 10;
+    private static final int BUFFER = 8 << 10;
+    private static final int MAX_BUFFER = 64 << 10;
     private static final Set<String> COMPRESSIONS = Set.of("gzip", "x-gzip", "deflate");
     /** Some servers declare a charset for images and archives too. */
     private static final Pattern TEXT = Pattern.compile("text/.*|.*(json|xml|yaml|csv|javascript|urlencoded)");
 
     /** Takes the decoded body. */
     interface Sink {
-        /** @return false if no more is needed */
-        boolean write(byte[] bytes) throws IOException;
+        void write(byte[] bytes) throws IOException;
     }
 
     private final String encoding;
-    private final Optional<CharsetDecoder> charset;
-    private final Supplier<Path> spoolFile;
-    private final Sink sink;
-    private Optional<OutputStream> spool = Optional.empty();
-    private boolean closed;
-    private long spooled;
-    private ByteBuffer incomplete = ByteBuffer.allocate(0);
+    private final Optional<Charset> charset;
 
-    /** @param spoolFile asked only for a compressed body */
-    BodyDecoder(ResponseHandler.Head head, Supplier<Path> spoolFile, Sink sink) {
-        this.encoding = head.contentEncoding().strip().toLowerCase(Locale.ROOT);
-        this.charset = isUnsupported(encoding) ? Optional.empty() : charset(head.contentType());
-        this.spoolFile = spoolFile;
-        this.sink = sink;
+    BodyDecoder(String contentType, String contentEncoding) {
+        encoding = contentEncoding.strip().toLowerCase(Locale.ROOT);
+        charset = isUnsupported(encoding)
+                ? Optional.empty()
+                : declaredCharset(contentType)
+                        .filter(declared -> !declared.equals(UTF_8) && !declared.equals(US_ASCII));
     }
 
     private static boolean isUnsupported(String encoding) {
@@ -72,14 +55,6 @@ final class BodyDecoder implements AutoCloseable {
     /** The content encoding, if the body is passed on as it came because that is not known here. */
     Optional<String> unsupportedEncoding() {
         return Optional.of(encoding).filter(BodyDecoder::isUnsupported);
-    }
-
-    private static Optional<CharsetDecoder> charset(String contentType) {
-        return declaredCharset(contentType)
-                .filter(declared -> !declared.equals(UTF_8) && !declared.equals(US_ASCII))
-                .map(declared -> declared.newDecoder()
-                        .onMalformedInput(CodingErrorAction.REPLACE)
-                        .onUnmappableCharacter(CodingErrorAction.REPLACE));
     }
 
     static Optional<Charset> declaredCharset(String contentType) {
@@ -93,47 +68,25 @@ final class BodyDecoder implements AutoCloseable {
         }
     }
 
-    /** @throws ZipException if a compressed body is too large */
-    void write(byte[] bytes) throws IOException {
-        if (COMPRESSIONS.contains(encoding)) {
-            spool(bytes);
-        } else {
-            convert(bytes, false);
-        }
-    }
-
-    private synchronized void spool(byte[] bytes) throws IOException {
-        if (closed || bytes.length == 0) {
+    /**
+     * Reads the body to its end, and does not close it.
+     *
+     * @throws ZipException if a compressed body is damaged or too large
+     */
+    void decode(InputStream body, Sink sink) throws IOException {
+        if (!COMPRESSIONS.contains(encoding)) {
+            convert(body, sink);
             return;
         }
-        spooled += bytes.length;
-        checkSize(spooled);
-        if (spool.isEmpty()) {
-            spool = Optional.of(Files.newOutputStream(PrivateFiles.file(spoolFile.get())));
+        PushbackInputStream packed = new PushbackInputStream(new LimitedStream(body));
+        int first = packed.read();
+        if (first < 0) {
+            return;
         }
-        spool.get().write(bytes);
-    }
-
-    /** Passes the rest on. @throws ZipException if a compressed body is damaged or too large */
-    void end() throws IOException {
-        if (spooled > 0) {
-            unpack();
-        }
-        convert(new byte[0], true);
-    }
-
-    private void unpack() throws IOException {
-        try (InputStream packed = new BufferedInputStream(Files.newInputStream(spoolFile.get()), BUFFER);
-                InputStream in = decompressed(packed, encoding)) {
-            byte[] buffer = new byte[BUFFER];
-            long size = 0;
-            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                size += read;
-                checkSize(size);
-                if (!convert(Arrays.copyOf(buffer, read), false)) {
-                    return;
-                }
-            }
+        packed.unread(first);
+        try (InputStream unpacked = decompressed(packed, encoding)) {
+            convert(new LimitedStream(unpacked), sink);
+            packed.transferTo(OutputStream.nullOutputStream()); // a decompressor can stop before the body's end
         } catch (EOFException e) {
             throw (ZipException) new ZipException("it ends too early").initCause(e);
         }
@@ -150,38 +103,53 @@ final class BodyDecoder implements AutoCloseable {
         return encoding.equals("deflate") ? new DeflateInputStream(body) : new GZIPInputStream(body);
     }
 
-    private static void checkSize(long size) throws ZipException {
-        if (size > MAX_BYTES) {
-            throw new ZipException("it has more than " + (MAX_BYTES >> 20) + " MiB");
+    private void convert(InputStream in, Sink sink) throws IOException {
+        if (charset.isEmpty()) {
+            byte[] bytes = new byte[BUFFER];
+            for (int read = in.read(bytes); read >= 0; read = in.read(bytes)) {
+                sink.write(Arrays.copyOf(bytes, read));
+                if (read == bytes.length && read < MAX_BUFFER) {
+                    bytes = new byte[2 * read]; // fewer writes for a fast response, little memory for a slow one
+                }
+            }
+        } else {
+            Reader reader = new InputStreamReader(in, charset.get()); // never splits a surrogate pair
+            char[] text = new char[BUFFER];
+            for (int read = reader.read(text); read >= 0; read = reader.read(text)) {
+                sink.write(new String(text, 0, read).getBytes(UTF_8));
+            }
         }
     }
 
-    private boolean convert(byte[] bytes, boolean last) throws IOException {
-        byte[] converted = charset.map(decoder -> toUtf8(decoder, bytes, last)).orElse(bytes);
-        return converted.length == 0 || sink.write(converted);
-    }
+    /** Fails beyond {@link #MAX_BYTES}. Closing it leaves its source open. */
+    private static final class LimitedStream extends InputStream {
+        private final InputStream source;
+        private long size;
 
-    private byte[] toUtf8(CharsetDecoder decoder, byte[] bytes, boolean last) {
-        ByteBuffer in = ByteBuffer.allocate(incomplete.remaining() + bytes.length)
-                .put(incomplete)
-                .put(bytes)
-                .flip();
-        CharBuffer text = CharBuffer.allocate((int) Math.ceil((in.remaining() + 1) * decoder.maxCharsPerByte()) + 1);
-        decoder.decode(in, text, last);
-        if (last) {
-            decoder.flush(text);
+        LimitedStream(InputStream source) {
+            this.source = source;
         }
-        incomplete = in;
-        return text.flip().toString().getBytes(UTF_8);
-    }
 
-    /** Deletes the file. */
-    @Override
-    public synchronized void close() throws IOException {
-        closed = true;
-        if (spool.isPresent()) {
-            spool.get().close();
-            Files.deleteIfExists(spoolFile.get());
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            int read = source.read(bytes, offset, length);
+            size += Math.max(read, 0);
+            if (size > MAX_BYTES) {
+                throw new ZipException("it has more than " + (MAX_BYTES >> 20) + " MiB");
+            }
+            return read;
+        }
+
+        /** Some releases of the JDK look for a further gzip member only if this is positive. */
+        @Override
+        public int available() {
+            return 1;
         }
     }
 }

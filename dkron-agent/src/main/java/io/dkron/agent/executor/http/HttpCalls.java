@@ -2,6 +2,7 @@ package io.dkron.agent.executor.http;
 
 import io.dkron.agent.executor.call.BadConfigException;
 import io.dkron.agent.executor.call.CallRun;
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.agent.process.DaemonThreads;
 import io.dkron.core.executor.Run;
 import io.dkron.core.executor.RunContext;
@@ -14,7 +15,7 @@ final class HttpCalls implements AutoCloseable {
     private final ThreadPoolExecutor matching = DaemonThreads.pool(DaemonThreads.numbered("dkron-http-match"), 1);
 
     HttpCalls(EnvironmentProxies proxies) {
-        transport = new HttpTransport(proxies);
+        transport = new HttpTransport(proxies, OutboundTls.JDK, IdleConnectionPool.MAX_IDLE);
     }
 
     Run start(RunContext context) {

@@ -2,27 +2,44 @@ package io.dkron.agent.executor.http;
 
 import io.dkron.agent.executor.call.BadConfigException;
 import io.dkron.agent.executor.call.CallRun;
+import io.dkron.agent.executor.call.Secrets;
+import io.dkron.agent.executor.http.HttpTransport.Response;
 import io.dkron.core.execution.RunDetails;
 import io.dkron.core.executor.Run.StopReason;
 import io.dkron.core.text.Re2;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.zip.ZipException;
+import javax.net.ssl.SSLException;
 
 /**
- * The requests of one run, one after another. Each gives up its connection at its end, whether its response was read, was
- * not needed, or did not come in time.
+ * The requests of one run, one after another on a virtual thread. The end of the run, as by its timeout, interrupts that
+ * thread, which closes the connection.
  */
 final class HttpExchange {
     private static final long MAX_RETRY_AFTER_SECONDS = Duration.ofDays(1).toSeconds();
+
+    /** What follows a request, once its connection has been given up. */
+    private sealed interface Outcome {}
+
+    private record Redirect(HttpStep next) implements Outcome {}
+
+    /** @param executor has platform threads, since ending a run writes files */
+    private record End(Executor executor, Runnable action) implements Outcome {}
 
     private final CallRun run;
     private final HttpJob job;
     private final HttpTransport transport;
     private final Executor matching;
+    private CompletableFuture<Void> lastWrite = CompletableFuture.completedFuture(null); // of the virtual thread
 
     /** @param matching searches responses for expressions */
     HttpExchange(CallRun run, HttpJob job, HttpTransport transport, Executor matching) {
@@ -38,10 +55,110 @@ final class HttpExchange {
             if (!job.remarks().isEmpty()) {
                 run.print(job.remarks());
             }
-            new Request(HttpStep.first(job, run.context())).send();
+            HttpStep first = HttpStep.first(job, run.context());
+            Future<?> request = transport.requests().submit(() -> send(first));
+            run.aborting(() -> request.cancel(true));
         } catch (UncheckedIOException e) {
             run.fail(e.getMessage());
+        } catch (RejectedExecutionException e) {
+            run.stop(StopReason.NODE_STOP);
         }
+    }
+
+    private void send(HttpStep step) {
+        Outcome outcome;
+        try (Response response = transport.send(step, job.tls())) {
+            outcome = receive(step, response);
+        } catch (Throwable e) { // nobody reads the future, and the run must not go on without a request
+            outcome = Thread.interrupted() ? stopped() : failure(step, e);
+        }
+        switch (outcome) {
+            case Redirect(HttpStep next) -> send(next);
+            case End end -> {
+                var _ = lastWrite.thenRun(() -> finish(end));
+            }
+        }
+    }
+
+    private void finish(End end) {
+        try {
+            end.executor().execute(end.action());
+        } catch (RejectedExecutionException e) {
+            Thread.interrupted(); // it would close the files that the result is written to
+            run.stop(StopReason.NODE_STOP);
+        }
+    }
+
+    private Outcome receive(HttpStep step, Response response) throws IOException, BadConfigException {
+        int status = response.status();
+        Optional<HttpStep> next = step.after(status, response.header("Location"));
+        Optional<String> harm =
+                job.followsAllRedirects() ? Optional.empty() : next.flatMap(to -> step.lossByRedirect(status, to));
+        if (next.isPresent() && harm.isEmpty()) {
+            return new Redirect(next.get());
+        }
+        describeRetry(response);
+        if (harm.isPresent() && !job.codes().accept(status)) {
+            return failed("the redirect " + status + " would " + harm.get()
+                    + ": correct the url, or add the code to expectCode");
+        }
+        Optional<ResponseCopy> copy = job.expression().isPresent() ? transport.offload(this::copy) : Optional.empty();
+        BodyDecoder decoder = new BodyDecoder(response.header("Content-Type"), response.contentEncoding());
+        decoder.decode(response.body(), bytes -> {
+            HttpTransport.await(lastWrite); // so a slow disk slows the server down
+            lastWrite = CompletableFuture.runAsync(() -> print(bytes, copy), transport.workers());
+        });
+        response.markComplete();
+        if (!job.codes().accept(status)) {
+            return failed("received response code does not match the expected code: " + status + ", expected "
+                    + job.codes().text());
+        }
+        return copy.isPresent()
+                ? new End(matching, () -> match(copy.get(), decoder.unsupportedEncoding()))
+                : new End(transport.workers(), run::succeed);
+    }
+
+    private Optional<ResponseCopy> copy() {
+        try {
+            return Optional.of(ResponseCopy.of(run, run.context().directory().resolve("body")));
+        } catch (IOException | UncheckedIOException e) {
+            run.fail("the response cannot be kept: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private void print(byte[] bytes, Optional<ResponseCopy> copy) {
+        try {
+            if (run.print(bytes) && copy.isPresent()) {
+                copy.get().add(bytes);
+            }
+        } catch (IOException | RuntimeException e) {
+            run.fail("the response cannot be written: " + e.getMessage());
+        }
+    }
+
+    private End failure(HttpStep step, Throwable error) {
+        String where = step.method() + " " + Secrets.url(step.url().toString()) + ": ";
+        String message = error.getMessage();
+        String detail = message == null || message.isBlank() ? error.getClass().getSimpleName() : message;
+        return switch (error) {
+            case RejectedExecutionException _ -> stopped();
+            case BadConfigException _ -> failed(detail);
+            case ZipException _ -> failed("the compressed response cannot be unpacked: " + detail);
+            case UnknownHostException _ -> failed(where + "the name of the host, or of the proxy, cannot be resolved");
+            case ConnectException _ -> failed(where + "cannot connect: " + detail);
+            case SSLException _ -> failed(where + "TLS: " + detail);
+            default -> failed(where + detail);
+        };
+    }
+
+    private End failed(String why) {
+        return new End(transport.workers(), () -> run.fail(why));
+    }
+
+    /** After an interrupt, either the transport has been closed, or the run has ended already and this has no effect. */
+    private End stopped() {
+        return new End(transport.workers(), () -> run.stop(StopReason.NODE_STOP));
     }
 
     private boolean isTask() {
@@ -49,33 +166,18 @@ final class HttpExchange {
     }
 
     /** Tells the leader whether and when an unexpected response is retried. */
-    private void describeRetry(ResponseHandler.Head head) {
-        if (job.codes().accept(head.status())) {
+    private void describeRetry(Response response) {
+        if (job.codes().accept(response.status())) {
             return;
         }
-        if (job.isFinal(head.status())) {
+        if (job.isFinal(response.status())) {
             run.context().describe(RunDetails.RETRY, RunDetails.NEVER);
         } else if (isTask()) {
-            long seconds =
-                    RetryAfter.seconds(head.retryAfter(), run.context().clock().instant());
+            long seconds = RetryAfter.seconds(
+                    response.header("Retry-After"), run.context().clock().instant());
             if (seconds > 0) {
                 run.context()
                         .describe(RunDetails.RETRY_AFTER, Long.toString(Math.min(seconds, MAX_RETRY_AFTER_SECONDS)));
-            }
-        }
-    }
-
-    private void judge(ResponseBody body) {
-        if (!job.codes().accept(body.status())) {
-            run.fail("received response code does not match the expected code: " + body.status() + ", expected "
-                    + job.codes().text());
-        } else if (body.copy().isEmpty()) {
-            run.succeed();
-        } else {
-            try {
-                matching.execute(() -> match(body.copy().get(), body.unsupportedEncoding()));
-            } catch (RejectedExecutionException e) {
-                run.stop(StopReason.NODE_STOP);
             }
         }
     }
@@ -98,76 +200,6 @@ final class HttpExchange {
             }
         } catch (IOException | RuntimeException e) {
             run.fail("the response cannot be compared with expectBody: " + e.getMessage());
-        }
-    }
-
-    private final class Request implements ResponseHandler {
-        private final HttpStep step;
-        private Runnable abort = () -> {};
-        private Optional<ResponseBody> body = Optional.empty();
-
-        Request(HttpStep step) {
-            this.step = step;
-        }
-
-        void send() {
-            try {
-                HttpTransport.Call call = transport.prepare(step, job.tls(), this);
-                abort = call::abort;
-                run.aborting(abort);
-                call.start();
-            } catch (BadConfigException e) {
-                run.fail(e.getMessage());
-            } catch (RejectedExecutionException e) {
-                run.stop(StopReason.NODE_STOP);
-            } catch (RuntimeException e) { // the client's; the run must not go on without a request
-                onFailure(e);
-            }
-        }
-
-        @Override
-        public void onHead(Head head) {
-            try {
-                Optional<HttpStep> next = step.after(head.status(), head.location());
-                Optional<String> harm = job.followsAllRedirects()
-                        ? Optional.empty()
-                        : next.flatMap(to -> step.lossByRedirect(head.status(), to));
-                if (harm.isPresent() && !job.codes().accept(head.status())) {
-                    describeRetry(head);
-                    run.fail("the redirect " + head.status() + " would " + harm.get()
-                            + ": correct the url, or add the code to expectCode");
-                } else if (next.isPresent() && harm.isEmpty()) {
-                    abort.run();
-                    new Request(next.get()).send();
-                } else {
-                    describeRetry(head);
-                    body = Optional.of(
-                            new ResponseBody(run, head, job.expression().isPresent()));
-                }
-            } catch (BadConfigException e) {
-                run.fail(e.getMessage());
-            } catch (IOException e) {
-                run.fail("the response cannot be kept: " + e.getMessage());
-            }
-        }
-
-        @Override
-        public void onData(byte[] bytes) {
-            body.ifPresent(response -> response.add(bytes));
-        }
-
-        @Override
-        public void onEnd() {
-            body.filter(ResponseBody::end).ifPresent(HttpExchange.this::judge);
-        }
-
-        @Override
-        public void onFailure(Exception error) {
-            if (FailureText.isShutdown(error)) {
-                run.stop(StopReason.NODE_STOP);
-            } else {
-                run.fail(FailureText.text(step, error));
-            }
         }
     }
 }

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs jobs as HTTP requests. Nothing of a client is loaded before the first run; no thread waits for an answer. Safe
- * for many threads.
+ * Runs jobs as HTTP requests. Nothing of a client is loaded before the first run; no platform thread waits for a
+ * response. Safe for many threads.
  */
 public final class HttpExecutor implements Executor, AutoCloseable {
     private final Map<String, String> environment;

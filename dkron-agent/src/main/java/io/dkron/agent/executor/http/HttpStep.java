@@ -52,16 +52,16 @@ record HttpStep(URI url, String method, byte[] body, List<Header> headers, int r
      * @param location the answer's header
      * @throws BadConfigException if it leads nowhere, or in a circle
      */
-    Optional<HttpStep> after(int status, Optional<String> location) throws BadConfigException {
+    Optional<HttpStep> after(int status, String location) throws BadConfigException {
         boolean again = status == 307 || status == 308;
         boolean other = status >= 301 && status <= 303;
-        if (!again && !other || location.filter(l -> !l.isBlank()).isEmpty()) {
+        if (!again && !other || location.isBlank()) {
             return Optional.empty();
         }
         if (redirects == MOST) {
             throw new BadConfigException("stopped after " + MOST + " redirects");
         }
-        URI target = Urls.withoutUser(Urls.resolve(url, location.get().strip()));
+        URI target = Urls.withoutUser(Urls.resolve(url, location.strip()));
         boolean same = again || method.equals("GET") || method.equals("HEAD");
         Stream<Header> kept = headers.stream();
         if (!same) {

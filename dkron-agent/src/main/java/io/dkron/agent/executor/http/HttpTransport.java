@@ -5,223 +5,260 @@ import io.dkron.agent.executor.call.CallTls;
 import io.dkron.agent.pem.OutboundTls;
 import io.dkron.agent.process.DaemonThreads;
 import io.dkron.core.job.HeaderLines.Header;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ThreadPoolExecutor;
-import org.apache.hc.client5.http.HttpRoute;
-import org.apache.hc.client5.http.config.RequestConfig;
-import org.apache.hc.client5.http.impl.async.CloseableHttpAsyncClient;
-import org.apache.hc.client5.http.impl.async.HttpAsyncClients;
-import org.apache.hc.client5.http.impl.auth.BasicScheme;
-import org.apache.hc.client5.http.protocol.HttpClientContext;
-import org.apache.hc.core5.concurrent.FutureCallback;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.apache.hc.client5.http.protocol.RequestValidateTrace;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.HttpHost;
-import org.apache.hc.core5.http.HttpRequest;
-import org.apache.hc.core5.http.config.Http1Config;
-import org.apache.hc.core5.http.message.BasicHttpRequest;
-import org.apache.hc.core5.http.nio.entity.BasicAsyncEntityProducer;
-import org.apache.hc.core5.http.nio.ssl.TlsStrategy;
-import org.apache.hc.core5.http.nio.support.BasicRequestProducer;
-import org.apache.hc.core5.http.protocol.HttpContext;
+import org.apache.hc.core5.http.NameValuePair;
+import org.apache.hc.core5.http.impl.DefaultConnectionReuseStrategy;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
+import org.apache.hc.core5.http.protocol.DefaultHttpProcessor;
+import org.apache.hc.core5.http.protocol.HttpCoreContext;
+import org.apache.hc.core5.http.protocol.HttpProcessor;
+import org.apache.hc.core5.http.protocol.RequestContent;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.net.URIAuthority;
-import org.apache.hc.core5.reactor.IOReactorConfig;
-import org.apache.hc.core5.util.Timeout;
 
 /**
- * Sends HTTP/1.1 requests with Apache HttpClient: no retries, redirects, cookies or timeouts. Each has a connection of its own, unless
- * it asks for {@code keep-alive}. No thread waits for a response. Creating one loads the library and starts threads. Safe for many threads.
+ * Sends HTTP/1.1 requests with Apache HttpCore: no retries, redirects, cookies or timeouts. Each has a connection of its
+ * own, unless it asks for {@code keep-alive}. Safe for many threads.
+ *
+ * <p>A request blocks a virtual thread, and is cancelled by interrupting it. That thread only uses the network. Name
+ * lookups and files would hold its carrier, and an interrupt would close the files, so they go to the {@link #workers}.
  */
 final class HttpTransport implements AutoCloseable {
-    /** For resolving names and for handlers; more would help only where disks or name servers hang. */
+    static final String PROXY_AUTHORIZATION = "Proxy-Authorization";
+
+    /** More would help only where disks or name servers hang. */
     private static final int WORKERS = 8;
 
-    private static final int IO_THREADS = 2;
-    private static final int MAX_HEADER_BYTES = 32 << 10;
-    private static final int MAX_HEADERS = 256;
-    private static final String ROUTE = "dkron.route";
-    private static final String PROXY_AUTHORIZATION = "Proxy-Authorization";
-    /** In place of the client's default, which would load the JDK's certificates for plain requests too. */
-    private static final TlsStrategy NO_TLS = new TlsStrategy() {
-        @Override
-        @SuppressWarnings("deprecation") // the interface still requires it
-        public boolean upgrade(
-                org.apache.hc.core5.reactor.ssl.TransportSecurityLayer session,
-                HttpHost host,
-                java.net.SocketAddress local,
-                java.net.SocketAddress remote,
-                Object attachment,
-                Timeout timeout) {
-            throw new IllegalStateException("the server switched an http:// request to TLS");
+    private static final HttpProcessor INTERCEPTORS =
+            new DefaultHttpProcessor(RequestValidateTrace.INSTANCE, RequestContent.INSTANCE);
+
+    /** All that is settled when a connection is opened. Requests share a connection only if their routes are equal. */
+    record Route(HttpHost target, Optional<HttpHost> proxy, Optional<String> proxyAuthorization, CallTls tls) {
+        boolean isSecure() {
+            return target.getSchemeName().equals("https");
         }
-    };
+
+        @Override
+        public String toString() {
+            return target.toString();
+        }
+    }
 
     private final EnvironmentProxies proxies;
     private final TlsContexts tlsContexts;
-    private final ThreadPoolExecutor workers = DaemonThreads.pool(DaemonThreads.numbered("dkron-http"), WORKERS);
     private final IdleConnectionPool idle;
-    private final CloseableHttpAsyncClient client;
-
-    HttpTransport(EnvironmentProxies proxies) {
-        this(proxies, OutboundTls.JDK);
-    }
-
-    HttpTransport(EnvironmentProxies proxies, OutboundTls defaultTls) {
-        this(proxies, defaultTls, IdleConnectionPool.MAX_IDLE);
-    }
+    private final ExecutorService workers = DaemonThreads.pool(DaemonThreads.numbered("dkron-http"), WORKERS);
+    private final ExecutorService requests = Executors.newThreadPerTaskExecutor(
+            Thread.ofVirtual().name("dkron-http-request").factory());
 
     HttpTransport(EnvironmentProxies proxies, OutboundTls defaultTls, Duration maxIdle) {
         this.proxies = proxies;
-        idle = new IdleConnectionPool(maxIdle, workers);
         tlsContexts = new TlsContexts(defaultTls);
-        client = HttpAsyncClients.custom()
-                .setConnectionManager(new ConnectionLease.Manager())
-                .setRoutePlanner((target, context) -> (HttpRoute) context.getAttribute(ROUTE))
-                .setIOReactorConfig(
-                        IOReactorConfig.custom().setIoThreadCount(IO_THREADS).build())
-                .setThreadFactory(DaemonThreads.numbered("dkron-io-http"))
-                .setHttp1Config(Http1Config.custom()
-                        .setMaxLineLength(MAX_HEADER_BYTES)
-                        .setMaxHeaderCount(MAX_HEADERS)
-                        .build())
-                .setDefaultRequestConfig(RequestConfig.custom()
-                        .setAuthenticationEnabled(false)
-                        .setProtocolUpgradeEnabled(false)
-                        .build())
-                .disableAutomaticRetries()
-                .disableRedirectHandling()
-                .disableCookieManagement()
-                .disableAuthCaching()
-                .disableContentCompression() // see BodyDecoder
-                .build();
-        client.start();
+        idle = new IdleConnectionPool(maxIdle);
+    }
+
+    /** The virtual threads that call {@link #send}. Closing the transport interrupts them. */
+    ExecutorService requests() {
+        return requests;
+    }
+
+    /** The platform threads for name lookups and files. */
+    ExecutorService workers() {
+        return workers;
+    }
+
+    /** Runs a task on a platform thread and waits for it. An interrupt ends the wait, but does not reach the task. */
+    <T> T offload(Callable<T> task) throws IOException {
+        return await(workers.submit(task));
+    }
+
+    /** Waits until the task is done or the request is cancelled. */
+    static <T> T await(Future<T> task) throws IOException {
+        try {
+            return task.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        }
     }
 
     /**
-     * Checks a request; nothing is sent yet.
+     * Blocks until the head of the response has arrived. The caller closes the response.
      *
      * @throws BadConfigException if the proxy or a file for TLS cannot be used
      */
-    Call prepare(HttpStep step, CallTls tls, ResponseHandler handler) throws BadConfigException {
-        URI url = step.url();
-        boolean secure = url.getScheme().equals("https");
-        HttpHost target = new HttpHost(url.getScheme(), Urls.host(url), Urls.portOrDefault(url));
-        Optional<HttpHost> proxy = proxies.proxy(url).map(to -> new HttpHost(Urls.host(to), Urls.portOrDefault(to)));
-        HttpRoute route =
-                proxy.map(via -> new HttpRoute(target, null, via, secure)).orElse(new HttpRoute(target, null, secure));
-        Optional<String> configured = proxy.isPresent() ? proxies.authorization(url) : Optional.empty();
-        Optional<String> credentials =
-                proxy.flatMap(any -> step.header(PROXY_AUTHORIZATION)).or(() -> configured);
-        ConnectionLease connection = lease(step, new IdleConnectionPool.Key(route, tls, credentials));
-        HttpClientContext context = HttpClientContext.create();
-        context.setUserToken(connection);
-        context.setAttribute(ROUTE, route);
-        credentials.ifPresent(value -> context.resetAuthExchange(proxy.orElseThrow(), new FixedCredentials(value)));
-        return new Call(
-                new BasicRequestProducer(
-                        request(step),
-                        step.body().length == 0 ? null : new BasicAsyncEntityProducer(step.body(), null)),
-                new ResponseConsumer(handler, connection, secure && proxy.isPresent(), workers),
-                context);
-    }
-
-    private ConnectionLease lease(HttpStep step, IdleConnectionPool.Key key) throws BadConfigException {
-        TlsStrategy tls = tls(key.route().getTargetHost(), key.tls());
-        if (step.header("Connection").filter("keep-alive"::equalsIgnoreCase).isEmpty()) {
-            return new ConnectionLease(new HttpConnection(tls), Optional.empty());
+    Response send(HttpStep step, CallTls tls) throws IOException, HttpException, BadConfigException {
+        Route route = route(step, tls);
+        ClassicHttpRequest request = request(step, route);
+        boolean keepAlive =
+                step.header("Connection").filter("keep-alive"::equalsIgnoreCase).isPresent();
+        Optional<HttpConnection> reused = keepAlive ? idle.take(route) : Optional.empty();
+        HttpConnection connection = reused.isPresent() ? reused.get() : connect(route);
+        try {
+            ClassicHttpResponse head = connection.send(request);
+            boolean reusable = keepAlive
+                    && DefaultConnectionReuseStrategy.INSTANCE.keepAlive(request, head, HttpCoreContext.create());
+            return new Response(head, connection, reusable ? Optional.of(route) : Optional.empty());
+        } catch (IOException | HttpException | RuntimeException e) {
+            connection.close(CloseMode.IMMEDIATE);
+            throw e;
         }
-        return new ConnectionLease(
-                idle.take(key).orElseGet(() -> new HttpConnection(tls)), Optional.of(used -> idle.offer(key, used)));
     }
 
-    private TlsStrategy tls(HttpHost target, CallTls tls) throws BadConfigException {
-        return target.getSchemeName().equals("http") && tls.isDefault()
-                ? NO_TLS
-                : HttpConnection.tls(tlsContexts.of(tls), target.getHostName(), tls.verify());
-    }
-
-    private static HttpRequest request(HttpStep step) {
+    private Route route(HttpStep step, CallTls tls) throws BadConfigException {
         URI url = step.url();
-        int port = Urls.portOrDefault(url);
-        HttpRequest request = new BasicHttpRequest(
-                step.method(),
-                url.getScheme(),
-                new URIAuthority(Urls.host(url), port == Urls.defaultPort(url) ? -1 : port),
-                (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
-                        + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery()));
+        Optional<URI> proxy = proxies.proxy(url);
+        return new Route(
+                host(url),
+                proxy.map(HttpTransport::host),
+                proxy.flatMap(via -> step.header(PROXY_AUTHORIZATION).or(() -> Urls.basicCredentials(via))),
+                tls);
+    }
+
+    private static HttpHost host(URI url) {
+        return new HttpHost(url.getScheme(), Urls.host(url), Urls.portOrDefault(url));
+    }
+
+    private HttpConnection connect(Route route) throws IOException, HttpException, BadConfigException {
+        // A broken TLS file fails an http:// request too, but the JDK's certificates are not loaded for one.
+        Optional<SSLContext> context =
+                route.isSecure() || !route.tls().isDefault() ? Optional.of(tlsContext(route.tls())) : Optional.empty();
+        HttpHost peer = route.proxy().orElse(route.target());
+        HttpConnection connection =
+                HttpConnection.open(offload(() -> InetAddress.getAllByName(peer.getHostName())), peer.getPort());
+        try {
+            if (route.isSecure()) {
+                if (route.proxy().isPresent()) {
+                    connection.tunnel(route.target(), route.proxyAuthorization());
+                }
+                connection.startTls(
+                        context.orElseThrow(), route.target(), route.tls().verify());
+            }
+            return connection;
+        } catch (IOException | HttpException | RuntimeException e) {
+            connection.close(CloseMode.IMMEDIATE);
+            throw e;
+        }
+    }
+
+    private SSLContext tlsContext(CallTls tls) throws IOException, BadConfigException {
+        try {
+            return offload(() -> tlsContexts.of(tls));
+        } catch (IOException e) {
+            if (e.getCause() instanceof BadConfigException cause) {
+                throw cause;
+            }
+            throw e;
+        }
+    }
+
+    private static ClassicHttpRequest request(HttpStep step, Route route) throws IOException, HttpException {
+        URI url = step.url();
+        int port = route.target().getPort();
+        String authority = new URIAuthority(Urls.host(url), port == Urls.defaultPort(url) ? -1 : port).toString();
+        boolean toProxy = route.proxy().isPresent() && !route.isSecure();
+        String target = (toProxy ? "http://" + authority : "")
+                + (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
+                + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
+        ClassicHttpRequest request = new BasicClassicHttpRequest(step.method(), null, null, target);
         for (Header header : step.headers()) {
             if (!header.name().equalsIgnoreCase(PROXY_AUTHORIZATION)) { // never for the server
                 request.addHeader(header.name(), header.value());
             }
         }
-        if (step.method().equalsIgnoreCase("OPTIONS")
-                && step.body().length > 0
-                && !request.containsHeader("Content-Type")) {
-            request.addHeader("Content-Type", "application/octet-stream"); // the client refuses it without one
+        if (toProxy) {
+            route.proxyAuthorization().ifPresent(value -> request.addHeader(PROXY_AUTHORIZATION, value));
         }
+        if (!request.containsHeader("Host")) {
+            request.addHeader("Host", authority);
+        }
+        if (step.body().length > 0) {
+            request.setEntity(new ByteArrayEntity(step.body(), null));
+            if (step.method().equalsIgnoreCase("OPTIONS") && !request.containsHeader("Content-Type")) {
+                request.addHeader("Content-Type", "application/octet-stream"); // the library refuses it without one
+            }
+        }
+        INTERCEPTORS.process(request, request.getEntity(), HttpCoreContext.create());
         return request;
     }
 
     @Override
     public void close() {
-        client.close(CloseMode.GRACEFUL);
+        requests.shutdownNow();
         workers.shutdown();
     }
 
-    /** One request. */
-    final class Call {
-        private final BasicRequestProducer request;
-        private final ResponseConsumer response;
-        private final HttpClientContext context;
+    /** A response whose body is still on its connection. For the thread that sent the request. */
+    final class Response implements AutoCloseable {
+        private final ClassicHttpResponse head;
+        private final HttpConnection connection;
+        private final Optional<Route> reusableFor;
+        private boolean complete;
 
-        private Call(BasicRequestProducer request, ResponseConsumer response, HttpClientContext context) {
-            this.request = request;
-            this.response = response;
-            this.context = context;
+        private Response(ClassicHttpResponse head, HttpConnection connection, Optional<Route> reusableFor) {
+            this.head = head;
+            this.connection = connection;
+            this.reusableFor = reusableFor;
         }
 
-        /** Returns at once. @throws java.util.concurrent.RejectedExecutionException if the transport is closed */
-        void start() {
-            workers.execute(this::execute); // the client resolves the host's name on the calling thread
+        int status() {
+            return head.getCode();
         }
 
-        private void execute() {
-            try {
-                var unused = client.execute(request, response, context, new FutureCallback<>() {
-                    @Override
-                    public void completed(Void none) {}
-
-                    @Override
-                    public void failed(Exception error) {
-                        response.failed(error); // not every failure reaches the consumer by itself
-                    }
-
-                    @Override
-                    public void cancelled() {}
-                });
-            } catch (RuntimeException e) {
-                response.failed(e);
-            }
+        /** The first value, or an empty string. */
+        String header(String name) {
+            return head.containsHeader(name) ? head.getFirstHeader(name).getValue() : "";
         }
 
-        /** Closes the connection at once; the handler hears nothing more. */
-        void abort() {
-            response.abort();
+        String contentEncoding() {
+            return Stream.of(head.getHeaders("Content-Encoding"))
+                    .map(NameValuePair::getValue)
+                    .collect(Collectors.joining(", "));
         }
-    }
 
-    /** Sends a given value to the proxy without waiting for a challenge, also in {@code CONNECT}. */
-    private static final class FixedCredentials extends BasicScheme {
-        private final String value;
+        /** Must not be closed, since that would read it to its end. */
+        InputStream body() throws IOException {
+            return head.getEntity() == null
+                    ? InputStream.nullInputStream()
+                    : head.getEntity().getContent();
+        }
 
-        FixedCredentials(String value) {
-            this.value = value;
+        /** Tells that the body has been read to its end, so that the connection can be used again. */
+        void markComplete() {
+            complete = true;
         }
 
         @Override
-        public String generateAuthResponse(HttpHost host, HttpRequest request, HttpContext context) {
-            return value;
+        public void close() {
+            if (!complete || !connection.isConsistent()) {
+                connection.close(CloseMode.IMMEDIATE);
+            } else if (reusableFor.isPresent()) {
+                idle.offer(reusableFor.get(), connection);
+            } else {
+                connection.close(CloseMode.GRACEFUL);
+            }
         }
     }
 }

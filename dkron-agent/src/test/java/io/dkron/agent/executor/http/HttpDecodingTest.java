@@ -7,15 +7,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dkron.agent.run.TestNode;
 import io.dkron.core.execution.RunReport;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
@@ -55,25 +59,26 @@ class HttpDecodingTest {
         }
     }
 
-    private BodyDecoder decoder(String encoding, String type, BodyDecoder.Sink sink) {
-        return new BodyDecoder(
-                new ResponseHandler.Head(200, Optional.empty(), type, encoding, ""),
-                () -> directory.resolve("packed"),
-                sink);
+    private static byte[] decodedByteByByte(String type, byte[] body) throws IOException {
+        ByteArrayOutputStream decoded = new ByteArrayOutputStream();
+        new BodyDecoder(type, "").decode(byteByByte(body), decoded::write);
+        return decoded.toByteArray();
     }
 
-    private byte[] decodedByteByByte(String type, byte[] body) throws IOException {
+    private static InputStream byteByByte(byte[] body) {
+        return new SequenceInputStream(Collections.enumeration(IntStream.range(0, body.length)
+                .mapToObj(i -> new ByteArrayInputStream(body, i, 1))
+                .toList()));
+    }
+
+    @Test
+    void allGzipMembersAreUnpackedHoweverTheyArrive() throws IOException {
+        ByteArrayOutputStream members = new ByteArrayOutputStream();
+        members.write(packed("gzip", "one ".getBytes(UTF_8)));
+        members.write(packed("gzip", "two".getBytes(UTF_8)));
         ByteArrayOutputStream decoded = new ByteArrayOutputStream();
-        try (BodyDecoder decoder = decoder("", type, bytes -> {
-            decoded.write(bytes);
-            return true;
-        })) {
-            for (byte each : body) {
-                decoder.write(new byte[] {each});
-            }
-            decoder.end();
-        }
-        return decoded.toByteArray();
+        new BodyDecoder("", "gzip").decode(byteByByte(members.toByteArray()), decoded::write);
+        assertThat(decoded.toString(UTF_8)).isEqualTo("one two");
     }
 
     @ParameterizedTest
@@ -105,14 +110,16 @@ class HttpDecodingTest {
     void unpackingStopsAtTheLimit() throws IOException {
         byte[] mebibyte = packed("gzip", new byte[1 << 20]);
         AtomicLong unpacked = new AtomicLong();
-        try (BodyDecoder decoder = decoder("gzip", "", bytes -> unpacked.addAndGet(bytes.length) > 0)) {
-            for (int i = 0; i < 1_000; i++) { // gzip allows several members
-                decoder.write(mebibyte);
-            }
-            assertThatThrownBy(decoder::end).hasMessage("it has more than 256 MiB");
+        ByteArrayOutputStream members = new ByteArrayOutputStream();
+        for (int i = 0; i < 1_000; i++) { // gzip allows several members
+            members.write(mebibyte);
         }
+        assertThatThrownBy(() -> new BodyDecoder("", "gzip")
+                        .decode(
+                                new ByteArrayInputStream(members.toByteArray()),
+                                bytes -> unpacked.addAndGet(bytes.length)))
+                .hasMessage("it has more than 256 MiB");
         assertThat(unpacked.get()).isLessThanOrEqualTo(BodyDecoder.MAX_BYTES);
-        assertThat(directory).isEmptyDirectory();
     }
 
     @ParameterizedTest

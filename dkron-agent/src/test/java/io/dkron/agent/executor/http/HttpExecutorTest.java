@@ -38,6 +38,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,7 +48,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class HttpExecutorTest {
     private static final Duration SOON = Duration.ofSeconds(20);
-    private static final String CLIENT_THREADS = "dkron-io-http-";
 
     @TempDir
     Path directory;
@@ -303,6 +304,73 @@ class HttpExecutorTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX) // which leaves a connection pending while the server's backlog is full
+    void aCancelClosesASocketThatIsStillConnecting() throws Exception {
+        try (ServerSocket full = new ServerSocket(0, 1, Site.local().getAddress());
+                Socket _ = new Socket(full.getInetAddress(), full.getLocalPort());
+                Socket _ = new Socket(full.getInetAddress(), full.getLocalPort())) {
+            RunOrder order = get("http://127.0.0.1:" + full.getLocalPort(), "timeout", "0");
+            node.accept(order);
+            await("the attempt").atMost(SOON).until(() -> isConnectingTo(full.getLocalPort()));
+            node.runner.cancel(TestNode.FENCE, List.of(order.key()));
+            assertThat(node.result(order).state()).isEqualTo(ExecutionState.CANCELLED);
+            await("the socket to be closed").atMost(SOON).until(() -> !isConnectingTo(full.getLocalPort()));
+        }
+    }
+
+    /** Whether the kernel lists a socket with this remote port in the state SYN_SENT. */
+    private static boolean isConnectingTo(int port) throws IOException {
+        Path ipv6 = Path.of("/proc/net/tcp6");
+        String sockets =
+                Files.readString(Path.of("/proc/net/tcp")) + (Files.exists(ipv6) ? Files.readString(ipv6) : "");
+        return sockets.contains(":%04X 02 ".formatted(port));
+    }
+
+    @Test
+    void aResponseCountsAlthoughTheServerNeverReadsTheBody() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, Site.local().getAddress())) {
+            String url = "http://127.0.0.1:" + server.getLocalPort();
+            RunOrder order =
+                    order("http", "url", url, "method", "PUT", "body", "x".repeat(16 << 20), "expectCode", "413");
+            node.accept(order);
+            server.setSoTimeout(60_000);
+            try (Socket caller = server.accept()) {
+                readHead(caller.getInputStream());
+                caller.getOutputStream().write("HTTP/1.1 413 No\r\nContent-Length: 0\r\n\r\n".getBytes(ISO_8859_1));
+                assertThat(node.result(order).state()).isEqualTo(ExecutionState.SUCCESS);
+            }
+        }
+    }
+
+    @Test
+    void anInterimResponseIsSkipped() throws Exception {
+        try (Deaf server = new Deaf("HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok")) {
+            assertThat(node.run(get(server.url(), "expectCode", "200", "expectBody", "^ok$"))
+                            .error())
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void manySlowRequestsHoldNoPlatformThreadsAndBlockNoOtherRun() throws Exception {
+        try (Deaf server = new Deaf("HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nhalf")) {
+            long before = threads("(?!test-)");
+            RunOrder[] orders = IntStream.range(0, 300)
+                    .mapToObj(_ -> get(server.url(), "timeout", "0"))
+                    .toArray(RunOrder[]::new);
+            node.accept(orders);
+            await("the requests").atMost(SOON).until(() -> server.asked() == orders.length);
+
+            assertThat(text(run("/ok"))).isEqualTo("ok then");
+            assertThat(threads("(?!test-)") - before).isLessThan(orders.length / 3);
+
+            node.runner.cancel(
+                    TestNode.FENCE, Arrays.stream(orders).map(RunOrder::key).toList());
+            server.awaitHungUp(orders.length);
+        }
+    }
+
+    @Test
     void anExpressionFindsLettersOfAnyScript() {
         site.page("/greeting", 200, "1 Grüße 2");
         assertThat(run("/greeting", "expectBody", "(?i)1 GRÜ[a-z\\x{00C0}-\\x{FFFF}]{2} 2")
@@ -549,7 +617,6 @@ class HttpExecutorTest {
             await("every connection to be closed").atMost(SOON).until(() -> open.get() == 0);
             assertThat(keeper.faults).isEmpty();
             assertThat(threads("dkron-http-")).isLessThanOrEqualTo(8);
-            assertThat(threads(CLIENT_THREADS)).isLessThanOrEqualTo(keeper.selectorsBefore + 3);
             await("descriptors").atMost(SOON).until(() -> descriptors() <= descriptors + 10);
         }
     }
@@ -621,7 +688,8 @@ class HttpExecutorTest {
 
     /** Takes a request, says something, and then nothing, or hangs up. */
     private static final class Deaf implements AutoCloseable {
-        private final ServerSocket socket = new ServerSocket(0, 50, Site.local().getAddress());
+        private final ServerSocket socket =
+                new ServerSocket(0, 500, Site.local().getAddress());
         private final AtomicInteger asked = new AtomicInteger();
         private final AtomicInteger hungUp = new AtomicInteger();
         private final List<Socket> sockets = new java.util.concurrent.CopyOnWriteArrayList<>();
@@ -699,7 +767,6 @@ class HttpExecutorTest {
     /** Answers each request, ignores {@code Connection: close}, and keeps connections until the other side goes. */
     private static final class Keeper implements AutoCloseable {
         final List<String> faults = new java.util.concurrent.CopyOnWriteArrayList<>();
-        final long selectorsBefore = threads(CLIENT_THREADS);
         private final CountDownLatch closed = new CountDownLatch(1);
         private final ServerSocket socket;
 

@@ -18,9 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +36,7 @@ class KeepAliveTest {
     private final AtomicInteger accepted = new AtomicInteger();
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final List<String> paths = new CopyOnWriteArrayList<>();
-    private final List<HttpTransport.Call> calls = new ArrayList<>();
+    private final List<Future<String>> calls = new ArrayList<>();
     private HttpTransport transport = transport(Duration.ofHours(1));
 
     KeepAliveTest() throws IOException {
@@ -83,6 +83,7 @@ class KeepAliveTest {
                     }
                     String rest = switch (path) {
                         case "/close" -> "Connection: close\r\nContent-Length: 2\r\n\r\nok";
+                        case "/surplus" -> "Content-Length: 2\r\n\r\nokHTTP/1.1 408 Timeout\r\n\r\n";
                         case "/chunked" -> "Transfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n";
                         default -> "Content-Length: 2\r\n\r\nok";
                     };
@@ -97,41 +98,30 @@ class KeepAliveTest {
         }
     }
 
-    private CompletableFuture<String> start(String path, String connection, Map<String, String> tls) throws Exception {
-        CompletableFuture<String> outcome = new CompletableFuture<>();
+    private Future<String> start(String path, String connection, Map<String, String> tls) {
         HttpStep step = new HttpStep(
                 URI.create("http://127.0.0.1:" + server.getLocalPort() + path),
                 "GET",
                 new byte[0],
                 List.of(new Header("Connection", connection)),
                 0);
-        HttpTransport.Call call = transport.prepare(step, CallTls.of(tls), new ResponseHandler() {
-            @Override
-            public void onHead(Head head) {}
-
-            @Override
-            public void onData(byte[] bytes) {}
-
-            @Override
-            public void onEnd() {
-                outcome.complete("ended");
-            }
-
-            @Override
-            public void onFailure(Exception error) {
-                outcome.complete("failed");
+        Future<String> call = transport.requests().submit(() -> {
+            try (HttpTransport.Response response = transport.send(step, CallTls.of(tls))) {
+                response.body().readAllBytes();
+                response.markComplete();
+                return "ended";
+            } catch (IOException e) {
+                return "failed";
             }
         });
         calls.add(call);
-        call.start();
-        return outcome;
+        return call;
     }
 
     private String call(String path, String connection) throws Exception {
         return start(path, connection, Map.of()).get(1, TimeUnit.MINUTES);
     }
 
-    /** A connection is free a moment after its response, so a quick successor may open another. */
     @ParameterizedTest
     @ValueSource(strings = {"/", "/chunked", "/empty"})
     void requestsThatAskForItShareConnections(String path) throws Exception {
@@ -140,7 +130,7 @@ class KeepAliveTest {
         }
 
         assertThat(paths).hasSize(CALLS);
-        assertThat(accepted).hasValueLessThan(CALLS / 2);
+        assertThat(accepted).hasValue(1);
     }
 
     @Test
@@ -163,6 +153,26 @@ class KeepAliveTest {
     }
 
     @Test
+    void aConnectionThatTheServerClosedWhileItWasIdleIsReplaced() throws Exception {
+        call("/", "keep-alive");
+        for (Socket socket : open) {
+            socket.close();
+        }
+        await().until(open::isEmpty);
+
+        assertThat(call("/", "keep-alive")).isEqualTo("ended");
+        assertThat(accepted).hasValue(2);
+    }
+
+    @Test
+    void aConnectionWithBytesAfterTheResponseIsNotUsedAgain() throws Exception {
+        call("/surplus", "keep-alive");
+
+        assertThat(call("/", "keep-alive")).isEqualTo("ended");
+        assertThat(accepted).hasValue(2);
+    }
+
+    @Test
     void aRequestUnderWhichTheConnectionDiesFailsAndIsNotSentAgain() throws Exception {
         for (int i = 0; i < CALLS; i++) {
             assertThat(call("/", "keep-alive")).isEqualTo("ended");
@@ -177,17 +187,16 @@ class KeepAliveTest {
         for (int i = 0; i < CALLS; i++) {
             call("/", "keep-alive");
         }
-        calls.forEach(HttpTransport.Call::abort);
+        calls.forEach(call -> call.cancel(true));
         assertThat(call("/", "keep-alive")).isEqualTo("ended");
         int idle = accepted.get();
         assertThat(open).hasSize(idle);
 
-        CompletableFuture<String> hanging = start("/hang", "keep-alive", Map.of());
+        Future<String> hanging = start("/hang", "keep-alive", Map.of());
         await().until(() -> paths.contains("/hang"));
-        calls.get(calls.size() - 1).abort();
+        hanging.cancel(true);
 
         await().until(() -> open.size() == accepted.get() - 1);
-        assertThat(hanging).isNotDone();
     }
 
     @Test
