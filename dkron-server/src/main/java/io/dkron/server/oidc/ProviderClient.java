@@ -1,6 +1,5 @@
 package io.dkron.server.oidc;
 
-import io.dkron.agent.executor.call.BadConfigException;
 import io.dkron.agent.executor.http.ClientProperties;
 import io.dkron.agent.executor.http.EnvironmentProxies;
 import io.dkron.core.json.Json;
@@ -11,10 +10,14 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
@@ -28,6 +31,9 @@ final class ProviderClient {
     }
 
     private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final int MAX_BODY = 1 << 20;
+    private static final Executor THREADS =
+            task -> Thread.ofVirtual().name("dkron-oidc").start(task);
 
     private final HttpClient client;
     private final EnvironmentProxies proxies;
@@ -78,33 +84,30 @@ final class ProviderClient {
 
     /** Fails with one of the exceptions above, or with another one if there is no answer. Logs each failure. */
     <T> CompletableFuture<T> send(HttpRequest.Builder request, Function<Map<String, Object>, T> reader) {
-        HttpRequest built;
+        return CompletableFuture.supplyAsync(() -> call(request, reader), THREADS);
+    }
+
+    private <T> T call(HttpRequest.Builder request, Function<Map<String, Object>, T> reader) {
+        URI address = request.copy().build().uri();
         try {
             request.header("Accept", "application/json").header("User-Agent", "Dkron");
-            URI address = request.copy().build().uri();
             proxies.authorization(address).ifPresent(value -> request.setHeader("Proxy-Authorization", value));
-            built = request.build();
-        } catch (BadConfigException e) {
-            return CompletableFuture.failedFuture(e);
+            var sent = client.sendAsync(request.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BODY));
+            try { // a request's own timeout would not cover the body
+                return reader.apply(object(sent.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS)));
+            } finally {
+                sent.cancel(true);
+            }
+        } catch (RefusedException | BusyException | UnusableException e) {
+            throw logged(address, e, e.getMessage());
+        } catch (Exception e) { // nobody interrupts this thread
+            throw logged(address, e, e instanceof ExecutionException ? e.getCause() : e);
         }
-        CompletableFuture<HttpResponse<byte[]>> sent = client.sendAsync(built, info -> new ShortBody());
-        return sent.copy()
-                .orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete((answer, fault) -> sent.cancel(true))
-                .thenApply(answer -> reader.apply(object(answer)))
-                .whenComplete((read, fault) -> {
-                    if (fault != null) {
-                        Throwable cause = fault.getCause() == null ? fault : fault.getCause();
-                        boolean told = cause instanceof RefusedException
-                                || cause instanceof BusyException
-                                || cause instanceof UnusableException;
-                        LOG.log(
-                                Level.WARNING,
-                                "company login failed address={0}: {1}",
-                                built.uri(),
-                                LogText.of(told ? cause.getMessage() : cause));
-                    }
-                });
+    }
+
+    private static CompletionException logged(URI address, Exception fault, Object reason) {
+        LOG.log(Level.WARNING, "company login failed address={0}: {1}", address, LogText.of(reason));
+        return new CompletionException(fault);
     }
 
     private static Map<String, Object> object(HttpResponse<byte[]> response) {
