@@ -5,7 +5,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Makes threads with names that do not keep the process from ending. */
 public final class DaemonThreads {
@@ -15,19 +14,12 @@ public final class DaemonThreads {
 
     /** Threads that all have this name. */
     public static ThreadFactory named(String name) {
-        return task -> daemon(task, name);
+        return Thread.ofPlatform().daemon().name(name).factory();
     }
 
     /** Threads with this name and a number from 1. */
     public static ThreadFactory numbered(String name) {
-        AtomicInteger number = new AtomicInteger();
-        return task -> daemon(task, name + "-" + number.incrementAndGet());
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform().daemon().name(name + "-", 1).factory();
     }
 
     /** A pool whose threads end when they are idle. @param most how many tasks run at a time; the others wait */

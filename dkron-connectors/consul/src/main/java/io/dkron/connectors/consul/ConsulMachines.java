@@ -24,7 +24,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -94,18 +93,13 @@ final class ConsulMachines implements AutoCloseable {
         if (!token.chars().allMatch(c -> c > ' ' && c < 127)) {
             throw new StoreException("consul: the token (backend-password) contains characters that no token has");
         }
-        AtomicInteger threads = new AtomicInteger();
         ThreadPoolExecutor callbacks = new ThreadPoolExecutor(
                 2,
                 2,
                 10,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                work -> {
-                    Thread thread = new Thread(work, "dkron-consul-" + threads.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                },
+                Thread.ofPlatform().daemon().name("dkron-consul-", 1).factory(),
                 (task, pool) -> task.run()); // tasks that arrive after the end
         callbacks.allowCoreThreadTimeOut(true);
         HttpClient.Builder client = HttpClient.newBuilder()

@@ -50,11 +50,8 @@ final class KeyIndex implements AutoCloseable {
     KeyIndex(Sessions sessions, Duration timeout) {
         this.sessions = sessions;
         this.timeout = timeout;
-        this.looking = new ScheduledThreadPoolExecutor(1, work -> {
-            Thread thread = new Thread(work, "dkron-redis-index");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.looking = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().daemon().name("dkron-redis-index").factory());
     }
 
     /**
