@@ -116,14 +116,15 @@ final class ChildProcess {
             return;
         }
         byte[] bytes = Files.readAllBytes(file);
-        if (ResultValues.decode(bytes).isEmpty() && new String(bytes, StandardCharsets.ISO_8859_1).contains("\0")) {
+        Optional<String> unicode = ResultValues.decode(bytes);
+        if (unicode.isEmpty() && new String(bytes, StandardCharsets.ISO_8859_1).contains("\0")) {
             return; // UTF-16 without a mark, of which a code page would keep only ASCII; the run fails for its result
         }
         ByteArrayOutputStream converted = new ByteArrayOutputStream();
         try (OutputStream decoder = codePage.get().decoder(converted::writeBytes)) {
             decoder.write(bytes);
         }
-        String text = ResultValues.decode(bytes).orElseGet(() -> converted.toString(StandardCharsets.UTF_8));
+        String text = unicode.orElseGet(() -> converted.toString(StandardCharsets.UTF_8));
         context.result(ResultValues.parse(text.getBytes(StandardCharsets.UTF_8), secrets()));
     }
 }
