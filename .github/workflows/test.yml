@@ -31,11 +31,11 @@ jobs:
       image: node:26-bookworm
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the upgrade tests build earlier releases
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - name: Install the compilers and Python
@@ -43,7 +43,7 @@ jobs:
           micromamba create -y -p /opt/tools -c conda-forge openjdk=25 python=3.15 pip gcc=16
           ln -sf gcc /opt/tools/bin/cc
           echo /opt/tools/bin >> "$GITHUB_PATH"
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         if: startsWith(matrix.level, 'all ')
         with:
           go-version-file: dkron-agent/src/test/go/go.mod
@@ -53,7 +53,7 @@ jobs:
           export HOME=/root # Java ignores the runner's HOME, and must find what the scripts install
           git config --global --add safe.directory "$PWD"
           ./test ${{ matrix.level }}
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: reports of ${{ matrix.level }}
