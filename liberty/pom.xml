@@ -126,6 +126,9 @@
                                 <checksum algorithm="SHA-256" totalproperty="build.sum">
                                     <fileset file="${ear}"/>
                                     <fileset dir="${dist.dir}/lib" includes="dkron-cli-*.jar,picocli-*.jar,cron-utils-*.jar"/>
+                                    <!-- The archive and Liberty's caches also depend on its release and its features. -->
+                                    <fileset dir="${dist.dir}/wlp/lib/versions" includes="openliberty.properties"/>
+                                    <fileset dir="${dist.server}" includes="*.xml"/>
                                 </checksum>
                                 <echo file="${dist.server}/build.id" message="${build.sum}${line.separator}"/>
                                 <chmod file="${dist.dir}/bin/dkron" perm="755"/>
