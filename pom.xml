@@ -99,7 +99,7 @@
         <version.jackson3>3.3.1</version.jackson3>
         <version.jetcd>0.8.7</version.jetcd>
         <version.jakarta>10.0.0</version.jakarta>
-        <version.jollyday>2.19.0</version.jollyday>
+        <version.jollyday>2.26.2</version.jollyday>
         <version.jsonb>3.0.4</version.jsonb>
         <version.kafka>4.4.0</version.kafka>
         <version.keycloak>26.7.3</version.keycloak>

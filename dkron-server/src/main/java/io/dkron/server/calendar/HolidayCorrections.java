@@ -26,14 +26,9 @@ final class HolidayCorrections {
             new Correction("JP", 2000, equinox("1980-03-20T20:14")),
             new Correction("JP", 2000, equinox("1980-09-23T05:58")),
             new Correction("JP", 2000, HolidayCorrections::addBridgesAndSubstitutes),
-            // Ley Federal del Trabajo, article 74, as amended on 2024-09-30.
+            // Ley Federal del Trabajo, article 74.
             new Correction("MX(-.*)?", 2000, HolidayCorrections::removeSubstitutes),
-            new Correction("MX(-.*)?", 2024, remove("GOVERNMENT_CHANGE")),
-            new Correction("MX(-.*)?", 2024, addRelative("GOVERNMENT_CHANGE", -61)), // 1 October, not December
-            // Royal order of 2022-01-27: Founding Day.
-            new Correction("SA", 2022, add(year -> LocalDate.of(year, 2, 22))),
-            // Law 2429, article 2 B: three and four whole days.
-            new Correction("TR", 2000, addRelative("islamic.ID_AL_FITR", 1, 2)),
+            // Law 2429, article 2 B: four whole days.
             new Correction("TR", 2000, addRelative("islamic.ID_UL_ADHA", 1, 2, 3)),
             // 5 U.S.C. 6103(a): Columbus Day. It does not bind the states.
             new Correction("US", 2000, add(year -> LocalDate.of(year, 10, 1).with(dayOfWeekInMonth(2, MONDAY)))));

@@ -66,7 +66,7 @@ class PublicHolidaysTest {
         "XX, 'DJ_STOXX, DK'",
         "DE-XX, 'DE-BW, DE-BY'",
         "DE-, 'DE-BW, DE-BY'",
-        "PL-02, PL has no regions",
+        "NYSE-NY, NYSE has no regions",
         "../x, known"
     })
     void anUnknownCodeIsRefusedWithTheKnownOnes(String code, String advice) {
