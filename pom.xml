@@ -97,7 +97,7 @@
         <version.jgroups-raft>1.1.6.Final</version.jgroups-raft>
         <version.jackson>2.23.1</version.jackson>
         <version.jackson3>3.3.1</version.jackson3>
-        <version.jetcd>0.8.7</version.jetcd>
+        <version.jetcd>0.8.8</version.jetcd>
         <version.jakarta>10.0.0</version.jakarta>
         <version.jollyday>2.26.2</version.jollyday>
         <version.jsonb>3.0.4</version.jsonb>
