@@ -98,7 +98,8 @@
         <version.jackson>2.23.1</version.jackson>
         <version.jackson3>3.3.1</version.jackson3>
         <version.jetcd>0.8.8</version.jetcd>
-        <version.jakarta>10.0.0</version.jakarta>
+        <version.jakarta>11.0.0</version.jakarta>
+        <version.jakarta10>10.0.0</version.jakarta10>
         <version.jollyday>2.26.2</version.jollyday>
         <version.jsonb>3.0.4</version.jsonb>
         <version.kafka>4.4.0</version.kafka>
@@ -109,9 +110,9 @@
         <version.logback>1.6.10</version.logback>
         <version.mariadb-client>4.0.0</version.mariadb-client>
         <version.micrometer>1.15.12</version.micrometer>
-        <version.microprofile>6.1</version.microprofile>
         <version.microprofile-config>3.1.3</version.microprofile-config>
         <version.microprofile-health>4.0.2</version.microprofile-health>
+        <version.microprofile-metrics>5.1.2</version.microprofile-metrics>
         <version.nanojson>1.10</version.nanojson>
         <version.nats>2.27.0</version.nats>
         <version.nimbus-jose-jwt>10.11.2</version.nimbus-jose-jwt>
@@ -163,7 +164,6 @@
         <version.plugin.dependency>3.11.0</version.plugin.dependency>
         <version.plugin.deploy>3.2.0</version.plugin.deploy>
         <version.plugin.ear>3.4.0</version.plugin.ear>
-        <!-- 3.8 does not load on Maven 3.8, whose users need its message. -->
         <version.plugin.enforcer>3.8.0</version.plugin.enforcer>
         <version.plugin.exec>3.8.1</version.plugin.exec>
         <version.plugin.failsafe>3.7.0</version.plugin.failsafe>
@@ -520,10 +520,15 @@
                 <version>${version.microprofile-health}</version>
             </dependency>
             <dependency>
-                <groupId>org.eclipse.microprofile</groupId>
-                <artifactId>microprofile</artifactId>
-                <version>${version.microprofile}</version>
-                <type>pom</type>
+                <groupId>org.eclipse.microprofile.config</groupId>
+                <artifactId>microprofile-config-api</artifactId>
+                <version>${version.microprofile-config}</version>
+                <scope>provided</scope>
+            </dependency>
+            <dependency>
+                <groupId>org.eclipse.microprofile.metrics</groupId>
+                <artifactId>microprofile-metrics-api</artifactId>
+                <version>${version.microprofile-metrics}</version>
                 <scope>provided</scope>
             </dependency>
             <dependency>

@@ -1,10 +1,10 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <server description="Dkron">
     <featureManager>
-        <feature>restfulWS-3.1</feature>
-        <feature>cdi-4.0</feature>
-        <feature>faces-4.0</feature>
-        <feature>concurrent-3.0</feature>
+        <feature>restfulWS-4.0</feature>
+        <feature>cdi-4.1</feature>
+        <feature>faces-4.1</feature>
+        <feature>concurrent-3.1</feature>
         <feature>connectors-2.1</feature>
         <feature>mpConfig-3.1</feature>
     </featureManager>

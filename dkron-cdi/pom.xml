@@ -10,7 +10,7 @@
 
     <artifactId>dkron-cdi</artifactId>
     <name>Dkron :: CDI</name>
-    <description>Runs methods of CDI beans as jobs, on Jakarta EE 10 and Quarkus.</description>
+    <description>Runs methods of CDI beans as jobs, on Jakarta EE 10 or 11, and on Quarkus.</description>
 
     <properties>
         <dkron.tests.forks>1</dkron.tests.forks>
@@ -23,14 +23,14 @@
             <version>${project.version}</version>
         </dependency>
         <dependency>
+            <!-- The oldest platform on which applications may run. -->
             <groupId>jakarta.platform</groupId>
             <artifactId>jakarta.jakartaee-api</artifactId>
+            <version>${version.jakarta10}</version>
         </dependency>
         <dependency>
             <groupId>org.eclipse.microprofile.config</groupId>
             <artifactId>microprofile-config-api</artifactId>
-            <version>${version.microprofile-config}</version>
-            <scope>provided</scope>
         </dependency>
         <dependency>
             <groupId>io.micrometer</groupId>

@@ -78,7 +78,7 @@
             <plugin>
                 <artifactId>maven-ear-plugin</artifactId>
                 <configuration>
-                    <version>10</version>
+                    <version>11</version>
                     <archive>
                         <!-- Its libraries and modules are compressed already. -->
                         <compress>false</compress>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<application xmlns="https://jakarta.ee/xml/ns/jakartaee" version="10">
+<application xmlns="https://jakarta.ee/xml/ns/jakartaee" version="11">
     <module>
         <web>
             <web-uri>rest.war</web-uri>

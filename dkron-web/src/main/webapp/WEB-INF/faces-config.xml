@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <faces-config xmlns="https://jakarta.ee/xml/ns/jakartaee" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-              xsi:schemaLocation="https://jakarta.ee/xml/ns/jakartaee https://jakarta.ee/xml/ns/jakartaee/web-facesconfig_4_0.xsd" version="4.0"
+              xsi:schemaLocation="https://jakarta.ee/xml/ns/jakartaee https://jakarta.ee/xml/ns/jakartaee/web-facesconfig_4_1.xsd" version="4.1"
               metadata-complete="true">
     <!-- No class has annotations of Faces, so the start does not search for them. -->
     <!-- The indentation of the views is not sent to the browser. -->

@@ -4,9 +4,14 @@ import jakarta.servlet.http.HttpServletResponse;
 import jakarta.ws.rs.sse.OutboundSseEvent;
 import jakarta.ws.rs.sse.Sse;
 import jakarta.ws.rs.sse.SseEventSink;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 
 /** The event stream to one client. It closes without an exception when the client has gone. */
 final class Connection {
+    private static final Logger LOG = System.getLogger(Connection.class.getName());
+
     private final SseEventSink sink;
     private final Sse sse;
 
@@ -36,7 +41,11 @@ final class Connection {
     }
 
     void close() {
-        sink.close();
+        try {
+            sink.close();
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "event stream closed after its client had gone", e);
+        }
     }
 
     private boolean send(OutboundSseEvent event) {
@@ -44,7 +53,7 @@ final class Connection {
             return false;
         }
         sink.send(event).exceptionally(gone -> {
-            sink.close();
+            close();
             return null;
         });
         return !sink.isClosed();
