@@ -113,7 +113,7 @@ final class ValueCodec {
             text(out, parent.getKey());
             texts(out, parent.getValue());
         }
-        out.writeBoolean(variables.required());
+        out.writeBoolean(false); // unused; it keeps the layout of stored records
     }
 
     static RunVariables variables(DataInputStream in) throws IOException {
@@ -123,7 +123,8 @@ final class ValueCodec {
         for (int left = in.readInt(); left > 0; left--) {
             upstream.put(text(in), texts(in));
         }
-        return new RunVariables(run, params, upstream, in.readBoolean());
+        in.readBoolean();
+        return new RunVariables(run, params, upstream, "");
     }
 
     static void write(DataOutputStream out, RunReport report) throws IOException {

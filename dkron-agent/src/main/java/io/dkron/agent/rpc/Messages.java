@@ -101,7 +101,6 @@ public final class Messages {
                 new TreeMap<>(message.getVariablesMap()),
                 new TreeMap<>(message.getParamsMap()),
                 upstream,
-                false,
                 message.getPayload());
     }
 

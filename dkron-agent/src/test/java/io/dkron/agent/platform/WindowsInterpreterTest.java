@@ -49,7 +49,7 @@ class WindowsInterpreterTest {
 
     private Invocation resolve(String command, boolean shell, String value) throws CannotRunException {
         RunVariables variables =
-                new RunVariables(new TreeMap<>(), new TreeMap<>(Map.of("v", value)), new TreeMap<>(), true, "");
+                new RunVariables(new TreeMap<>(), new TreeMap<>(Map.of("v", value)), new TreeMap<>(), "");
         return windows.resolve(new CommandInterpreter.Request(
                 command, shell, folder, List.of(), variables, Map.of("PW", "a&b", "OK", "a!()%"), folder));
     }

@@ -121,7 +121,6 @@ public final class TestNode implements AutoCloseable {
                         new TreeMap<>(Map.of(RunVariables.TASK_KEY, TASK_KEY, RunVariables.TASK_ID, "0a1b")),
                         new TreeMap<>(Map.of("v", "value")),
                         new TreeMap<>(),
-                        true,
                         payload));
     }
 

@@ -45,7 +45,7 @@ class VariablesAndResultTest {
         SortedMap<String, SortedMap<String, String>> upstream = new TreeMap<>();
         upstream.put("extract", new TreeMap<>(Map.of("key", HOSTILE)));
         return new RunVariables(
-                new TreeMap<>(Map.of(RunVariables.ATTEMPT, "2")), new TreeMap<>(Map.of("v", HOSTILE)), upstream, true);
+                new TreeMap<>(Map.of(RunVariables.ATTEMPT, "2")), new TreeMap<>(Map.of("v", HOSTILE)), upstream, "");
     }
 
     /** Runs the script after a restart of the node, in a process that began before it. */
@@ -227,10 +227,7 @@ class VariablesAndResultTest {
 
     @Test
     void anOrderKeepsItsVariablesAndExecutorWhateverRemarksALeaderOf100Appends() {
-        RunOrder order = direct("true")
-                .with(SECRETS)
-                .with(new RunVariables(
-                        variables().run(), variables().params(), variables().upstream(), false));
+        RunOrder order = direct("true").with(SECRETS).with(variables());
         String remarks = " with a task (this node needs a newer version)"
                 + " with run variables (this node needs a newer version)"
                 + " with secrets (this node needs a newer version)";
@@ -248,7 +245,7 @@ class VariablesAndResultTest {
         upstream.put("load", new TreeMap<>(Map.of("eu_rows", "1", "rows", "3")));
         upstream.put("load-eu", new TreeMap<>(Map.of("rows", "2")));
         RunOrder order = shell("echo got=$DKRON_FROM_LOAD_EU_ROWS >$DKRON_RESULT")
-                .with(new RunVariables(new TreeMap<>(), new TreeMap<>(), upstream, true));
+                .with(new RunVariables(new TreeMap<>(), new TreeMap<>(), upstream, ""));
         try (TestNode node = new TestNode(directory)) {
             RunReport report = node.run(order);
 

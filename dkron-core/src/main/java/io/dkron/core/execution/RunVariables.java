@@ -1,7 +1,6 @@
 package io.dkron.core.execution;
 
 import io.dkron.core.job.JobParameter;
-import io.dkron.core.job.JobScript;
 import io.dkron.core.job.UpstreamPrefix;
 import io.dkron.core.text.Digests;
 import io.dkron.core.time.Rfc3339;
@@ -19,24 +18,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /**
- * What an executor tells a run about itself. An older leader sends none of it.
+ * What an executor tells a run about itself.
  *
  * @param run the variables that every run has, such as {@value #SCHEDULED_AT}, by name
  * @param params a value for each parameter of the job, by the parameter's name
  * @param upstream results of the run's parents, by job name and key
- * @param required the run would be wrong without them, so an agent that does not know variables must not start it
  * @param payload JSON; empty unless the run is an attempt of a task that has one
  */
 public record RunVariables(
         SortedMap<String, String> run,
         SortedMap<String, String> params,
         SortedMap<String, SortedMap<String, String>> upstream,
-        boolean required,
         String payload) {
-    public static final RunVariables NONE = new RunVariables(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), false);
+    public static final RunVariables NONE = new RunVariables(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), "");
 
     public static final String SCHEDULED_AT = "DKRON_SCHEDULED_AT";
     public static final String SCHEDULED_DATE = "DKRON_SCHEDULED_DATE";
@@ -68,16 +64,6 @@ public record RunVariables(
     private static final List<String> TASK_NAMES = List.of(TASK_KEY, TASK_ID, PAYLOAD);
     private static final List<String> NAMES = List.of(
             SCHEDULED_AT, SCHEDULED_DATE, RUN_ID, ATTEMPT, TRIGGER, RESULT, RETRY, CHAIN_RUN, PREVIOUS_SCHEDULED_AT);
-    private static final Pattern MENTION = Pattern.compile("\\b(?:" + String.join("|", NAMES) + ")\\b");
-
-    /** Without a payload. Plug-ins may be compiled against this constructor. */
-    public RunVariables(
-            SortedMap<String, String> run,
-            SortedMap<String, String> params,
-            SortedMap<String, SortedMap<String, String>> upstream,
-            boolean required) {
-        this(run, params, upstream, required, "");
-    }
 
     public RunVariables {
         run = SortedMaps.copyOf(run);
@@ -87,12 +73,8 @@ public record RunVariables(
         upstream = SortedMaps.copyOf(results);
     }
 
-    /**
-     * @param zone of the job
-     * @param config of the job's executor
-     */
-    public static RunVariables of(
-            Execution execution, ZoneId zone, SortedMap<String, String> params, Map<String, String> config) {
+    /** @param zone of the job */
+    public static RunVariables of(Execution execution, ZoneId zone, SortedMap<String, String> params) {
         Instant at = execution.worksFor();
         SortedMap<String, String> run = new TreeMap<>();
         run.put(SCHEDULED_AT, Rfc3339.format(at));
@@ -111,17 +93,10 @@ public record RunVariables(
             run.put(TASK_KEY, task.key());
             run.put(ATTEMPT, Integer.toString(task.attempt()));
         });
-        boolean required = !params.isEmpty()
-                || input.task().isPresent()
-                || input.upstream().values().stream().anyMatch(result -> !result.isEmpty())
-                || input.backfill().isPresent()
-                || input.at().isPresent() && execution.key().isRequested()
-                || readsAny(config);
         return new RunVariables(
                 run,
                 params,
                 input.upstream(),
-                required,
                 input.task().map(TaskInput::payload).orElse(""));
     }
 
@@ -147,7 +122,7 @@ public record RunVariables(
     public RunVariables with(String name, String value) {
         SortedMap<String, String> more = new TreeMap<>(run);
         more.put(name, value);
-        return new RunVariables(more, params, upstream, required, payload);
+        return new RunVariables(more, params, upstream, payload);
     }
 
     /** Without the parents' states if their names together are longer than this. */
@@ -158,11 +133,11 @@ public record RunVariables(
         if (size(parents) > characters) {
             parents.clear();
         }
-        return new RunVariables(others, params, upstream, required, payload);
+        return new RunVariables(others, params, upstream, payload);
     }
 
     public RunVariables withPayload(String json) {
-        return new RunVariables(run, params, upstream, required, json);
+        return new RunVariables(run, params, upstream, json);
     }
 
     /** The content of the file {@value #PAYLOAD}, which is always JSON; empty if the run is no task. */
@@ -170,15 +145,6 @@ public record RunVariables(
         return isTask()
                 ? Optional.of((payload.isEmpty() ? "null" : payload).getBytes(StandardCharsets.UTF_8))
                 : Optional.empty();
-    }
-
-    /** Whether the command reads a variable that the job does not set itself. */
-    private static boolean readsAny(Map<String, String> config) {
-        String command = JobScript.code(config);
-        return command.contains("DKRON_")
-                && MENTION.matcher(command)
-                        .results()
-                        .anyMatch(found -> !config.getOrDefault("env", "").contains(found.group()));
     }
 
     /** The number of characters in its payload, parameters and results, which can be many. */

@@ -34,8 +34,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the leader tells a run about itself, and what it keeps of the run's result. */
 class RunVariablesTest {
@@ -101,7 +99,6 @@ class RunVariablesTest {
                         "DKRON_ATTEMPT", "1",
                         "DKRON_TRIGGER", "schedule"));
         assertThat(variables().headers()).containsEntry("Dkron-Scheduled-Date", "2026-03-02");
-        assertThat(variables().required()).isFalse();
     }
 
     @Test
@@ -118,33 +115,18 @@ class RunVariablesTest {
         assertThat(variables().environment()).isEqualTo(expected);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "ls /data/$DKRON_SCHEDULED_DATE, '', true",
-        "ls $DKRON_RESULTS_DIR, '', false",
-        "echo $DKRON_RUN_ID, DKRON_RUN_ID=own, false"
-    })
-    void aCommandThatReadsOurVariablesIsNotForOlderAgents(String command, String env, boolean required) {
-        bench.save(Bench.manual("a")
-                .set(JobFields.EXECUTOR_CONFIG, new TreeMap<>(Map.of("command", command, "env", env))));
-        bench.run("a");
-        assertThat(variables().required()).isEqualTo(required);
-    }
-
     @Test
     void aFiringStoresTheDefaults() {
         bench.save(Bench.every("a", 10).set(JobFields.PARAMS, List.of(text("mode", "fast", ""))));
         bench.pass(Duration.ofSeconds(10));
         assertThat(bench.executions("a").get(0).input().params()).isEqualTo(Map.of("mode", "fast"));
-        assertThat(variables().required()).isTrue();
     }
 
     @Test
-    void aChosenInstantIsNotForOlderAgentsAndLeavesScheduledAtEmpty() {
+    void aChosenInstantLeavesScheduledAtEmpty() {
         bench.save(Bench.manual("a"));
         run(RunInput.NONE.withAt(Instant.parse("2020-01-02T03:04:05Z")));
         assertThat(variables().run()).containsEntry("DKRON_SCHEDULED_AT", "2020-01-02T03:04:05Z");
-        assertThat(variables().required()).isTrue();
         assertThat(bench.executions("a").get(0).scheduledAt()).isEmpty();
     }
 
@@ -250,7 +232,6 @@ class RunVariablesTest {
                 .containsEntry("DKRON_FROM_LOAD_RATES_ROWS", "1")
                 .allSatisfy((name, value) ->
                         assertThat(RunVariables.isVariable(name)).isTrue());
-        assertThat(variables().required()).isTrue();
     }
 
     private RunVariables ofTask(String jobUid, long sequence, int attempt) {
@@ -260,7 +241,7 @@ class RunVariablesTest {
                 .key(new RunKey(jobUid, "cause:" + attempt, "a1", 1))
                 .input(RunInput.NONE.withTask(new TaskInput("a.b", sequence, attempt, "[1]")))
                 .build();
-        return RunVariables.of(execution, ZoneOffset.UTC, new TreeMap<>(), Map.of());
+        return RunVariables.of(execution, ZoneOffset.UTC, new TreeMap<>());
     }
 
     @Test

@@ -104,8 +104,8 @@ final class ReleasedData {
                     .forEach(field ->
                             assertContains(path + "." + field.getKey(), field.getValue(), found.path(field.getKey())));
         } else if (expected.isArray() && path.endsWith(".dependent_jobs")) { // their order is not stored
-assertThat(found).as(path).containsExactlyInAnyOrderElementsOf(expected);
-} else if (expected.isArray() && found.isArray()) {
+            assertThat(found).as(path).containsExactlyInAnyOrderElementsOf(expected);
+        } else if (expected.isArray() && found.isArray()) {
             assertThat(found).as(path).hasSameSizeAs(expected);
             for (int i = 0; i < expected.size(); i++) {
                 assertContains(path + "[" + i + "]", expected.get(i), found.get(i));

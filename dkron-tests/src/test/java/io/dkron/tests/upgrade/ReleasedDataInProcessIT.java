@@ -1,6 +1,5 @@
 package io.dkron.tests.upgrade;
 
-import java.util.Optional;
 import static io.dkron.tests.upgrade.ReleasedData.answers;
 import static io.dkron.tests.upgrade.ReleasedData.assertContains;
 import static io.dkron.tests.upgrade.ReleasedData.assertJobs;
@@ -68,6 +67,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -177,8 +177,9 @@ class ReleasedDataInProcessIT {
                         new RestoreOptions(false, false, false, false, Origin.LEADER));
 
         // A restore turns the queued run of this job into a missed one.
-Optional.ofNullable(ReleasedData.by("name", expected.path("jobs")).get("waits")).ifPresent(job -> ((ObjectNode) job).put("missed_count", 1));
-assertHolds(running.getFirst().ready(), expected);
+        Optional.ofNullable(ReleasedData.by("name", expected.path("jobs")).get("waits"))
+                .ifPresent(job -> ((ObjectNode) job).put("missed_count", 1));
+        assertHolds(running.getFirst().ready(), expected);
         assertThat(server.cluster().format().version()).isEqualTo(StoreFormat.VERSION);
         assertThat(ReleasedData.backupBeforeMigration(base.resolve("new"))).isEmpty();
         if (expected.has("login")) {

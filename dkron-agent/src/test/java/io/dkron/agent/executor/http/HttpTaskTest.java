@@ -202,8 +202,7 @@ class HttpTaskTest {
         Map<String, String> run =
                 Map.of(RunVariables.TASK_KEY, "k", RunVariables.TASK_ID, "msg_p5jXN8AQM9LWM0D4loKWxJek");
         RunOrder order = order("/ok", "signingSecret", "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw\n")
-                .with(new RunVariables(
-                        new TreeMap<>(run), new TreeMap<>(), new TreeMap<>(), true, "{\"test\": 2432232314}"));
+                .with(new RunVariables(new TreeMap<>(run), new TreeMap<>(), new TreeMap<>(), "{\"test\": 2432232314}"));
 
         assertThat(TaskRequests.of(order, NOW).headers())
                 .contains(new Header("webhook-signature", "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE="));

@@ -47,7 +47,7 @@ final class Orders {
 
     private static RunVariables variables(Execution execution, JobEntry entry, SortedMap<String, String> params) {
         JobDefinition job = entry.definition();
-        RunVariables variables = RunVariables.of(execution, entry.timetable().zone(), params, job.executorConfig());
+        RunVariables variables = RunVariables.of(execution, entry.timetable().zone(), params);
         if (job.executor().equals("http")) {
             return variables.withParentsUpTo(MAX_PARENT_HEADERS);
         }

@@ -21,8 +21,7 @@ class ClusterWarningsTest {
             .build();
 
     static Member node(MemberStatus status, Map<String, String> tags) {
-        return new Member(
-                "id", "n1", "127.0.0.1", 1, 2, false, new TreeMap<>(tags), status, "j", Set.of("shell"), 0);
+        return new Member("id", "n1", "127.0.0.1", 1, 2, false, new TreeMap<>(tags), status, "j", Set.of("shell"), 0);
     }
 
     private static List<String> of(JobDefinition job, MemberStatus status, Map<String, String> tags) {
