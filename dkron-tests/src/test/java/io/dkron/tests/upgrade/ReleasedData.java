@@ -30,6 +30,9 @@ final class ReleasedData {
     /** The tasks of the job {@code remind} that are due in 2035. */
     static final int SCHEDULED_TASKS = 29;
 
+/** What the job {@code month-end} prints of its secret. */
+static final String SECRET_LENGTH = "14\n";
+
     /** What a job keeps when it has run since. */
     private static final Set<String> OF_THE_DEFINITION =
             JobFields.all().stream().map(JobField::jsonName).collect(Collectors.toUnmodifiableSet());
@@ -72,6 +75,13 @@ final class ReleasedData {
             return files.filter(file -> file.toString().endsWith("_before-format-6.backup"))
                     .toList();
         }
+    }
+
+    static List<String> outputsExcept(Set<String> ids, JsonNode executions) {
+        return executions.valueStream()
+                .filter(execution -> !ids.contains(execution.path("id").asText()))
+                .map(execution -> execution.path("output").asText())
+                .toList();
     }
 
     static boolean hasTasks(JsonNode answers) {

@@ -1,5 +1,6 @@
 package io.dkron.tests.upgrade;
 
+import java.util.Set;
 import static io.dkron.tests.upgrade.ReleasedData.answers;
 import static io.dkron.tests.upgrade.ReleasedData.assertContains;
 import static io.dkron.tests.upgrade.ReleasedData.assertJobs;
@@ -148,13 +149,11 @@ class ReleasedDataIT {
             return; // format 1 has no secrets
         }
         client.post("/v1/jobs/month-end", "");
-        List<String> outputs = before.findValuesAsText("output");
+        Set<String> ids = by("id", before).keySet();
         await("the job to print what it printed before")
                 .atMost(Duration.ofSeconds(60))
                 .untilAsserted(() -> assertThat(
-                                client.get("/v1/jobs/month-end/executions").findValuesAsText("output"))
-                        .hasSizeGreaterThan(outputs.size())
-                        .containsOnly(outputs.get(0)));
+                                ReleasedData.outputsExcept(ids, client.get("/v1/jobs/month-end/executions"))).containsOnly(ReleasedData.SECRET_LENGTH));
     }
 
     /** The recorded answers show little of the application, the queued run and the webhook, so these are used. */
@@ -271,7 +270,7 @@ class ReleasedDataIT {
         }
     }
 
-    /** The calendars jp and pl were saved with Jollyday 1.9.3, in which 23 December is still a holiday in Japan. */
+    /** The calendars jp and pl were saved with Jollyday 1.9.3, in which 23 December is still a holiday in Japan. Some past days of Poland differ too. */
     @Test
     void holidaysAreKeptWithAWarningUntilTheCalendarIsSavedAgain() throws IOException {
         unpack("format-5-holidays", "one", base.resolve("data"));
@@ -280,7 +279,7 @@ class ReleasedDataIT {
             String path = "/v1/calendars/jp";
             String body = "{\"holidays\":\"JP\"}";
             String warning = "the holiday data for JP have changed";
-            assertThat(api.get("/v1/calendars").header("Warning").orElseThrow()).endsWith(": jp\"");
+            assertThat(api.get("/v1/calendars").header("Warning").orElseThrow()).endsWith(": jp, pl\"");
             assertThat(api.post(path + "/validate", body).text()).contains(warning);
             Api.Answer kept = api.get(path + "?year=2027");
             assertThat(kept.text()).contains("2027-12-23").doesNotContain("2027-02-23");

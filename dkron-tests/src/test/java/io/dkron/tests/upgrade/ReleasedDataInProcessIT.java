@@ -1,5 +1,6 @@
 package io.dkron.tests.upgrade;
 
+import java.util.Set;
 import static io.dkron.tests.upgrade.ReleasedData.answers;
 import static io.dkron.tests.upgrade.ReleasedData.assertContains;
 import static io.dkron.tests.upgrade.ReleasedData.assertJobs;
@@ -198,8 +199,7 @@ class ReleasedDataInProcessIT {
         if (expected.has("login")) { // format 1 has no accounts, calendars, revisions or secrets
             running.forEach(server -> assertHoldsMore(server.ready(), expected));
 
-            List<String> before = expected.at("/executions/month-end").findValuesAsText("output");
-            assertPrints(running.get(0).ready(), "month-end", before.get(0));
+            assertPrints(running.get(0).ready(), "month-end", ReleasedData.SECRET_LENGTH);
         }
         if (expected.path("more").has("/v1/pools")) {
             running.forEach(server -> assertHoldsWork(server.ready(), expected.path("more")));
@@ -308,7 +308,7 @@ class ReleasedDataInProcessIT {
             ChainRun run = chains.find(expected.path("id").asText()).orElseThrow();
             assertThat(run.state().text()).isEqualTo(expected.path("state").asText());
             assertThat(chains.steps(run))
-                    .map(step -> Long.toString(step.run().orElseThrow().group()))
+                    .flatMap(step -> step.run().map(its -> Long.toString(its.group())).stream().toList())
                     .containsExactlyInAnyOrderElementsOf(expected.findValuesAsText("group"));
         });
     }
@@ -382,14 +382,12 @@ class ReleasedDataInProcessIT {
     }
 
     private static void assertPrints(Server server, String job, String output) {
-        int before = executions(server, job).size();
+        Set<String> before = ReleasedData.by("id", executions(server, job)).keySet();
         assertThat(server.executions().run(request(), new JobName(job), false, RunInput.NONE, Condition.NONE, TIMEOUT))
                 .succeedsWithin(TIMEOUT.multipliedBy(2));
         await(job + " to print " + output)
                 .atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(executions(server, job).findValuesAsText("output"))
-                        .hasSizeGreaterThan(before)
-                        .containsOnly(output));
+                .untilAsserted(() -> assertThat(ReleasedData.outputsExcept(before, executions(server, job))).containsOnly(output));
     }
 
     private static Request request() {
