@@ -15,9 +15,9 @@
     <description>Other schedulers for Java, to be measured beside Dkron. No module of the build: dkron-tests/bench peers compiles it.</description>
 
     <properties>
-        <version.db-scheduler>16.7.1</version.db-scheduler>
+        <version.db-scheduler>16.12.0</version.db-scheduler>
         <version.hikari>7.1.0</version.hikari>
-        <version.jobrunr>9.0.1</version.jobrunr>
+        <version.jobrunr>9.1.1</version.jobrunr>
         <version.quartz>2.5.2</version.quartz>
     </properties>
 
