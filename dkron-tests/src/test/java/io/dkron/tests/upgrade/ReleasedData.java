@@ -30,8 +30,8 @@ final class ReleasedData {
     /** The tasks of the job {@code remind} that are due in 2035. */
     static final int SCHEDULED_TASKS = 29;
 
-/** What the job {@code month-end} prints of its secret. */
-static final String SECRET_LENGTH = "14\n";
+    /** What the job {@code month-end} prints of its secret. */
+    static final String SECRET_LENGTH = "14\n";
 
     /** What a job keeps when it has run since. */
     private static final Set<String> OF_THE_DEFINITION =
@@ -78,7 +78,8 @@ static final String SECRET_LENGTH = "14\n";
     }
 
     static List<String> outputsExcept(Set<String> ids, JsonNode executions) {
-        return executions.valueStream()
+        return executions
+                .valueStream()
                 .filter(execution -> !ids.contains(execution.path("id").asText()))
                 .map(execution -> execution.path("output").asText())
                 .toList();

@@ -1,6 +1,5 @@
 package io.dkron.tests.upgrade;
 
-import java.util.Set;
 import static io.dkron.tests.upgrade.ReleasedData.answers;
 import static io.dkron.tests.upgrade.ReleasedData.assertContains;
 import static io.dkron.tests.upgrade.ReleasedData.assertJobs;
@@ -24,6 +23,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -152,8 +152,9 @@ class ReleasedDataIT {
         Set<String> ids = by("id", before).keySet();
         await("the job to print what it printed before")
                 .atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(
-                                ReleasedData.outputsExcept(ids, client.get("/v1/jobs/month-end/executions"))).containsOnly(ReleasedData.SECRET_LENGTH));
+                .untilAsserted(
+                        () -> assertThat(ReleasedData.outputsExcept(ids, client.get("/v1/jobs/month-end/executions")))
+                                .containsOnly(ReleasedData.SECRET_LENGTH));
     }
 
     /** The recorded answers show little of the application, the queued run and the webhook, so these are used. */

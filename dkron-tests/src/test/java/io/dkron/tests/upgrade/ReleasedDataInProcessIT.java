@@ -1,6 +1,5 @@
 package io.dkron.tests.upgrade;
 
-import java.util.Set;
 import static io.dkron.tests.upgrade.ReleasedData.answers;
 import static io.dkron.tests.upgrade.ReleasedData.assertContains;
 import static io.dkron.tests.upgrade.ReleasedData.assertJobs;
@@ -69,6 +68,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -308,7 +308,8 @@ class ReleasedDataInProcessIT {
             ChainRun run = chains.find(expected.path("id").asText()).orElseThrow();
             assertThat(run.state().text()).isEqualTo(expected.path("state").asText());
             assertThat(chains.steps(run))
-                    .flatMap(step -> step.run().map(its -> Long.toString(its.group())).stream().toList())
+                    .flatMap(step -> step.run().map(its -> Long.toString(its.group())).stream()
+                            .toList())
                     .containsExactlyInAnyOrderElementsOf(expected.findValuesAsText("group"));
         });
     }
@@ -387,7 +388,8 @@ class ReleasedDataInProcessIT {
                 .succeedsWithin(TIMEOUT.multipliedBy(2));
         await(job + " to print " + output)
                 .atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(ReleasedData.outputsExcept(before, executions(server, job))).containsOnly(output));
+                .untilAsserted(() -> assertThat(ReleasedData.outputsExcept(before, executions(server, job)))
+                        .containsOnly(output));
     }
 
     private static Request request() {
