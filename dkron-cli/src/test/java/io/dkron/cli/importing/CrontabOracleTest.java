@@ -33,9 +33,6 @@ class CrontabOracleTest {
     /** Later clock changes may differ between the zone data of Java and Python. */
     private static final Instant END = Instant.parse("2026-01-01T00:00:00Z");
 
-    /** cronsim reads a range of one value with a step, 9-9/5, as 9-23/5. Cron stays within the range, as we do. */
-    private static final Set<Integer> CRONSIM_DIFFERS = Set.of(9, 65, 97, 120, 216, 389);
-
     /** Seeds whose line is refused: a day field with a leading star makes cron require both day fields to match. */
     private static final Set<Integer> REFUSED = Set.of(
             19, 21, 64, 89, 148, 158, 162, 208, 260, 273, 328, 339, 376, 391, 410, 413, 431, 441, 457, 472, 480, 493);
@@ -116,7 +113,7 @@ class CrontabOracleTest {
     void theNextRunsThereAreThoseOfCronsim() {
         SortedMap<Integer, String> differences = new TreeMap<>();
         CASES.forEach(each -> each.compare(ForeignCron.parse(Dialect.CRON, each.times(), 0)::next, differences));
-        assertListed(differences);
+        assertThat(differences).isEmpty();
     }
 
     @Test
@@ -143,11 +140,7 @@ class CrontabOracleTest {
                     at -> schedule.next(at.toInstant(), zone, Instant.EPOCH).map(next -> next.atZone(zone)),
                     differences);
         }
-        assertListed(differences);
+        assertThat(differences).isEmpty();
         assertThat(refused).containsExactlyInAnyOrderElementsOf(REFUSED);
-    }
-
-    private static void assertListed(Map<Integer, String> differences) {
-        assertThat(differences.keySet()).as("%s", differences).containsExactlyInAnyOrderElementsOf(CRONSIM_DIFFERS);
     }
 }
