@@ -6,6 +6,7 @@ import io.dkron.agent.gossip.Peer;
 import io.dkron.agent.gossip.SelfMember;
 import io.dkron.agent.node.LifeCycle;
 import io.dkron.agent.pem.OutboundTls;
+import io.dkron.core.backup.BackupException;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.Trust;
@@ -14,9 +15,11 @@ import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.OutcomeRepository;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.history.ChangeRepository;
 import io.dkron.core.job.ContainerConfig;
+import io.dkron.core.kind.StoredKind;
 import io.dkron.core.store.ExecutionRepository;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Store;
@@ -114,8 +117,11 @@ final class LeaderComponents {
                 System::nanoTime,
                 performers,
                 parts.answers());
-        MigrationGate gate =
-                new MigrationGate(() -> parts.cluster().peers().all(), this::transferTo, backUp, System::nanoTime);
+        MigrationGate gate = new MigrationGate(
+                () -> parts.cluster().peers().all(),
+                this::transferTo,
+                stored -> backUp(stored, layout, backUp),
+                System::nanoTime);
         takeovers =
                 new Takeovers(guard, election, layout, node, this::clusterId, parts.agent()::fence, model, clock, gate);
         writer = new StoreWriter(guard, takeovers, trust, System::nanoTime, loop::tell, metrics::electionFailed);
@@ -328,6 +334,18 @@ final class LeaderComponents {
     void watchMemory() {
         if (writer.eligible() && model.tooMuch().isPresent() && transfer()) {
             LOG.log(Level.WARNING, "leadership transferred: the jobs do not fit into the memory of this server");
+        }
+    }
+
+    /** With an external store, several servers can try at once. Those that come too late have met no error. */
+    private void backUp(LeaderRecord stored, Layout layout, Consumer<LeaderRecord> backUp) {
+        try {
+            backUp.accept(stored);
+        } catch (BackupException e) {
+            if (StoredKinds.LEADER.find(guard, layout.keys(), StoredKind.SINGLE).equals(Optional.of(stored))) {
+                throw e;
+            }
+            throw new StoreWriter.OvertakenException("another server took the leadership during the backup");
         }
     }
 

@@ -5,7 +5,6 @@ import io.dkron.core.text.NearestName;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -32,10 +31,8 @@ public final class MisspeltVariables {
         List<Problem> problems = new ArrayList<>();
         new TreeMap<>(environment).forEach((variable, value) -> {
             if (isUnknown(variable) && !value.isBlank() && !Typed.isServiceLink(value)) {
-                String key = variable.substring(PREFIX.length())
-                        .toLowerCase(Locale.ROOT)
-                        .replace('_', '-');
-                RemovedSettings.advice(key).ifPresent(advice -> problems.add(new Problem(variable, advice)));
+                RemovedSettings.advice(variable.substring(PREFIX.length()))
+                        .ifPresent(advice -> problems.add(new Problem(variable, advice)));
                 NearestName.within(MAX_EDITS, variable.substring(PREFIX.length()), NAMES)
                         .ifPresent(name -> problems.add(new Problem(
                                 variable, "is no setting; rename it to " + PREFIX + name + ", or unset it")));

@@ -1,5 +1,6 @@
 package io.dkron.core.config;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,6 +15,6 @@ public final class RemovedSettings {
 
     /** Continues a sentence that begins with the setting's name; empty unless the key is that of such a setting. */
     public static Optional<String> advice(String key) {
-        return Optional.ofNullable(ADVICE.get(key));
+        return Optional.ofNullable(ADVICE.get(key.toLowerCase(Locale.ROOT).replace('_', '-')));
     }
 }

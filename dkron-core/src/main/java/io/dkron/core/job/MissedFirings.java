@@ -44,7 +44,7 @@ public record MissedFirings(
         QUEUE_TIMEOUT("queue-timeout"),
         /** While they waited, a user cancelled them or disabled the job. */
         CANCELLED("cancelled"),
-        /** The job was quarantined. Older servers read this reason and the later ones as {@link #MISFIRE}. */
+        /** The job was quarantined. */
         QUARANTINED("quarantined"),
         /** No member matched a run at the job's creation, or the first job of a resume. */
         NO_TARGET("no-target"),

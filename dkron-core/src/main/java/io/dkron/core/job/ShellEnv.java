@@ -23,9 +23,8 @@ import java.util.regex.Pattern;
  * <p>In the first form, a part between commas that does not start with a name and {@code =} belongs to the value before
  * it.
  *
- * <p>A configuration contains only texts, so an object is stored as JSON text. Older agents would split that at its
- * commas and run the job with wrong variables. They refuse a value that contains NUL, so the text starts with one
- * wherever it is stored or sent. The API does not show it.
+ * <p>A configuration contains only texts, so an object is stored as JSON text. A leading NUL tells it from the
+ * form with commas wherever it is stored or sent. The API does not show it.
  */
 public final class ShellEnv {
     private static final String MARK = "\0";

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 public record ShownFailures(String origin, Instant before, long count) {
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{16})-([0-8]?\\d{1,18})-(\\d{1,18})");
 
-    /** Empty if no task has failed, or if an older leader wrote the totals. */
+    /** Empty if no task has failed, or if a leader of 1.0.0 wrote the totals. */
     public static Optional<ShownFailures> of(TaskTotals totals) {
         long count = totals.count(TaskState.FAILED);
         return count == 0

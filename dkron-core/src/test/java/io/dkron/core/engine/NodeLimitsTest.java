@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.access.Account;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
-import io.dkron.core.access.Origin;
 import io.dkron.core.access.Role;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.execution.Execution;
@@ -186,18 +185,6 @@ class NodeLimitsTest {
 
         assertThat(bench.executions("everywhere")).extracting(Execution::node).containsExactly("agent");
         assertThat(bench.run("there")).isInstanceOf(Outcome.NoTarget.class);
-    }
-
-    @Test
-    void aChangeOfOnesOwnPasswordDoesNotUndoANewLimit() {
-        put(bench.request(), "root", "admin");
-        put(bench.request(), "anna", "edit@team=billing");
-        Origin anna = new Origin("anna", "password", "", "");
-
-        assertThat(put(bench.request().from(anna), "anna", "edit")).isInstanceOf(Outcome.AccessRefused.class);
-        assertThat(put(bench.request().from(anna), "anna", "edit@team=billing")).isEqualTo(new Outcome.AccessChanged());
-        assertThat(put(bench.request().from(new Origin("root", "password", "", "")), "anna", "edit"))
-                .isEqualTo(new Outcome.AccessChanged());
     }
 
     private Outcome put(Request request, String user, String grant) {

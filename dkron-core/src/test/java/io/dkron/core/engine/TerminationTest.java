@@ -78,6 +78,17 @@ class TerminationTest {
     }
 
     @Test
+    void anOlderAgentGivesAnExitCodeButNoReason() {
+        bench.save(Bench.manual("a"));
+        bench.run("a");
+        report("exit status 3", Termination.NONE);
+        bench.run("a");
+        report("signal: terminated", Termination.NONE);
+        assertThat(terminations())
+                .containsExactly(new Termination(Optional.empty(), OptionalInt.of(3)), Termination.NONE);
+    }
+
+    @Test
     void aReasonOfALaterVersionIsLeftOut() {
         byte[] stored =
                 "{\"job_name\":\"a\",\"state\":\"failed\",\"reason\":\"evicted\"}".getBytes(StandardCharsets.UTF_8);

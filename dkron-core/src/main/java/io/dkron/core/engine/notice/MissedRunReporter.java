@@ -171,7 +171,7 @@ public final class MissedRunReporter {
         }
     }
 
-    /** In the form of an alert's message, which has no execution either, and which older servers can deliver. */
+    /** In the form of an alert's message, which has no execution either. */
     private static Notice.Subject subject(JobName job, String kind, String headline, Instant now) {
         long number = Nanos.of(now);
         return new Notice.Subject(

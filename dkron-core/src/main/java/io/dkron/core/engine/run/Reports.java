@@ -26,6 +26,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Takes the results that agents report, and has the job's processors handle the output first. Each result counts once: a
@@ -34,6 +37,7 @@ import java.util.Optional;
 public final class Reports {
     private static final String NO_AGENT = "";
     private static final Duration SILENCE = Duration.ofSeconds(2);
+    private static final Pattern EXIT_STATUS = Pattern.compile("exit status (\\d{1,3})");
 
     /** Is told that an agent no longer follows a run whose work may go on (protocol P48). */
     interface ReleaseListener {
@@ -197,10 +201,18 @@ public final class Reports {
         return losses;
     }
 
+    /** Reports in the journal of a preview name the exit code only in the error line, which does not show whether a timeout caused the exit. */
     private static Termination termination(RunReport report) {
-        return report.termination().equals(Termination.NONE)
-                ? Termination.impliedBy(report.state())
-                : report.termination();
+        if (!report.termination().equals(Termination.NONE)) {
+            return report.termination();
+        }
+        if (report.state() != ExecutionState.FAILED) {
+            return Termination.impliedBy(report.state());
+        }
+        Matcher exit = EXIT_STATUS.matcher(report.error());
+        return exit.matches()
+                ? new Termination(Optional.empty(), OptionalInt.of(Integer.parseInt(exit.group(1))))
+                : Termination.NONE;
     }
 
     /** A start after the end is by a clock that was set back since; the record's start was moved to the new time. */

@@ -3,6 +3,7 @@ package io.dkron.jaxrs.api.report;
 import io.dkron.core.access.Role;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
@@ -232,6 +233,8 @@ public class OverviewResource {
     }
 
     private void cluster(JsonOut json) {
+        ClusterService.Format format = cluster.format();
+        List<String> unfit = format.version() == StoreFormat.VERSION ? format.olderServers() : List.of();
         json.name("cluster")
                 .startObject()
                 .text("node", cluster.self().name())
@@ -240,8 +243,8 @@ public class OverviewResource {
                 .text("store", cluster.backend())
                 .text("store_status", cluster.storeUp() ? "ok" : "away")
                 .bool("raft", cluster.raft().isPresent())
-                .number("spare_servers", spare(cluster.raft().map(RaftOperations::status), cluster.members()));
-        ClusterService.Format format = cluster.format();
+                .number("spare_servers", spare(cluster.raft().map(RaftOperations::status), cluster.members(), unfit));
+
         json.number("format", format.version()).name("older_servers").value(format.olderServers());
         json.name("clock_offsets").startObject();
         new TreeMap<>(cluster.clockOffsets())
@@ -252,16 +255,21 @@ public class OverviewResource {
     /**
      * How many more servers may fail while jobs still run. With Raft a majority of the votes must remain; the result is
      * negative if it is already lost. With an external store one server is enough.
+     *
+     * @param unfit the servers that cannot lead until they are upgraded, and so count as failed
      */
-    static int spare(Optional<RaftOperations.Status> raft, List<Member> members) {
+    static int spare(Optional<RaftOperations.Status> raft, List<Member> members, List<String> unfit) {
         if (raft.isEmpty()) {
-            return (int) members.stream().filter(m -> m.alive() && m.server()).count() - 1;
+            return (int) members.stream()
+                            .filter(m -> m.alive() && m.server() && !unfit.contains(m.name()))
+                            .count()
+                    - 1;
         }
         List<RaftOperations.Server> voters = raft.get().servers().stream()
                 .filter(RaftOperations.Server::voter)
                 .toList();
         long alive = voters.stream()
-                .filter(server -> !server.state().equals("failed"))
+                .filter(server -> !server.state().equals("failed") && !unfit.contains(server.node()))
                 .count();
         return (int) alive - (voters.size() / 2 + 1);
     }

@@ -19,7 +19,7 @@ class OverviewResourceTest {
                 .map(state -> new RaftOperations.Server("id", "n", "a:1", state, !state.equals("joining")))
                 .toList();
         return OverviewResource.spare(
-                Optional.of(new RaftOperations.Status(1, Optional.empty(), 1, servers)), List.of());
+                Optional.of(new RaftOperations.Status(1, Optional.empty(), 1, servers)), List.of(), List.of());
     }
 
     @Test
@@ -46,6 +46,15 @@ class OverviewResourceTest {
                         i == 0 ? MemberStatus.FAILED : MemberStatus.ALIVE,
                         "j"))
                 .toList();
-        assertThat(OverviewResource.spare(Optional.empty(), members)).isEqualTo(1);
+        assertThat(OverviewResource.spare(Optional.empty(), members, List.of())).isEqualTo(1);
+        assertThat(OverviewResource.spare(
+                        Optional.empty(),
+                        members,
+                        members.stream()
+                                .filter(m -> m.alive() && m.server())
+                                .limit(1)
+                                .map(Member::name)
+                                .toList()))
+                .isZero();
     }
 }
