@@ -253,7 +253,7 @@ spec:
               valueFrom: {secretKeyRef: {name: "dkron", key: encrypt}}
             - name: DKRON_PASSWORD
               valueFrom: {secretKeyRef: {name: "dkron", key: password}}
-            - {name: DKRON_ALLOW_PLAIN_HTTP, value: "true"} # not a flag, which the image of 1.0.0 would refuse
+            - {name: DKRON_ALLOW_PLAIN_HTTP, value: "true"} # not a flag, which the image of an earlier release would refuse
           ports:
             - {name: http, containerPort: 8080}
           livenessProbe:
