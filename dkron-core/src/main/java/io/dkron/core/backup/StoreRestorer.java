@@ -1,6 +1,7 @@
 package io.dkron.core.backup;
 
 import io.dkron.core.backup.BackupException.Reason;
+import io.dkron.core.cluster.FencedWriter;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.engine.Claim;
@@ -11,13 +12,12 @@ import io.dkron.core.history.ChangeRecords;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.store.Batch;
+import io.dkron.core.store.BatchPacker;
 import io.dkron.core.store.CopyMarker;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.Keys;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
-import io.dkron.core.upkeep.BatchPacker;
-import io.dkron.core.upkeep.FencedWriter;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;

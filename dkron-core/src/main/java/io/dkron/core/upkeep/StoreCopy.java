@@ -7,6 +7,7 @@ import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.store.Batch;
+import io.dkron.core.store.BatchPacker;
 import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.CopyMarker;
 import io.dkron.core.store.Entries;

@@ -4,6 +4,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.history.ChangeRecords;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.store.BatchPacker;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Limits;

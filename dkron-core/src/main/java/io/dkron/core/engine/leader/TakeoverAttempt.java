@@ -1,5 +1,6 @@
 package io.dkron.core.engine.leader;
 
+import io.dkron.core.cluster.FencedWriter;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.cluster.Progress;
@@ -11,7 +12,6 @@ import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.kind.StoredKind;
-import io.dkron.core.migration.StoreMigration;
 import io.dkron.core.outcome.OutcomeMarker;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
@@ -21,7 +21,6 @@ import io.dkron.core.store.Layout;
 import io.dkron.core.store.Limits;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
-import io.dkron.core.upkeep.FencedWriter;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,16 +1,16 @@
-package io.dkron.core.migration;
+package io.dkron.core.engine.leader;
 
+import io.dkron.core.cluster.FencedWriter;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.kind.RecordSet;
 import io.dkron.core.store.Batch;
+import io.dkron.core.store.BatchPacker;
 import io.dkron.core.store.Entries;
 import io.dkron.core.store.Keys;
 import io.dkron.core.store.Store;
 import io.dkron.core.task.TaskState;
-import io.dkron.core.upkeep.BatchPacker;
-import io.dkron.core.upkeep.FencedWriter;
 import java.time.Instant;
 
 /**
@@ -20,14 +20,14 @@ import java.time.Instant;
  * raises the format of the data. If the leader fails before that, the next one begins again, so each step must leave a record alone
  * that it has converted already. A damaged record stays as it is, for {@code dkron store check} to report.
  */
-public final class StoreMigration {
+final class StoreMigration {
     private static final System.Logger LOG = System.getLogger(StoreMigration.class.getName());
     private static final int PAGE = 500;
 
     private StoreMigration() {}
 
     /** @throws io.dkron.core.store.StoreException if the store fails, or another server has taken the leadership */
-    public static void run(Store store, Keys keys, FencedWriter writer, Instant now) {
+    static void run(Store store, Keys keys, FencedWriter writer, Instant now) {
         int from = writer.record().format().data();
         BatchPacker packer = new BatchPacker(store.limits(), (batch, size) -> writer.commitNext(batch, now));
         if (from < 6) {

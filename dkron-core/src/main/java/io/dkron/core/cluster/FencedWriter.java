@@ -1,7 +1,5 @@
-package io.dkron.core.upkeep;
+package io.dkron.core.cluster;
 
-import io.dkron.core.cluster.LeaderRecord;
-import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.Keys;

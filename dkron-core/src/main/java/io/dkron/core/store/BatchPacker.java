@@ -1,7 +1,5 @@
-package io.dkron.core.upkeep;
+package io.dkron.core.store;
 
-import io.dkron.core.store.Batch;
-import io.dkron.core.store.Limits;
 import java.util.function.ObjIntConsumer;
 
 /**
@@ -9,7 +7,7 @@ import java.util.function.ObjIntConsumer;
  * and a marker. Not thread-safe.
  */
 public final class BatchPacker {
-    static final int RESERVED_BYTES = 4 << 10;
+    public static final int RESERVED_BYTES = 4 << 10;
 
     private static final int RESERVED_KEYS = 2;
     private static final int MAX_KEYS = 500;
