@@ -77,12 +77,12 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
         if (unit.isRequested()) {
             return Optional.empty();
         }
+        boolean hasOwnZone = hasOwnZone(above, roots);
         return graph.asOf(roots, unit.at())
                 .filter(then -> then.roots(above.name()).stream()
                         .anyMatch(root -> then.next(root, unit.at().minusNanos(1))
                                         .equals(Optional.of(unit.at()))
-                                && (hasOwnZone(above)
-                                        || unit.hasZone(
+                                && (hasOwnZone || unit.hasZone(
                                                 then.timetables().apply(root).zone()))))
                 .map(then -> new UnitNamer(then, observedOpener))
                 .filter(then -> {
@@ -155,13 +155,17 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
     }
 
     /**
-     * The unit of a job that {@link #inherits}.
+     * The unit of a job that {@link #inherits}. It keeps the date that the work was accepted with, unless the two jobs are in
+     * different zones. So moving a whole pipeline from UTC to New York does not move 5 March at 02:00 to the evening before.
      *
-     * @param root of the chain run; it is asked for only below a follower with a zone of its own
+     * @param root of the chain run; it is asked for only if one of the jobs states a zone
      */
     public WorkUnit inherit(Job job, Job parent, WorkUnit unit, Supplier<JobName> root) {
-        boolean otherZone = hasOwnZone(job) || hasOwnZone(parent);
-        return otherZone ? unit.withZone(graph.dateZone(job, root.get())) : unit;
+        if (!statesZone(job) && !statesZone(parent)) {
+            return unit;
+        }
+        ZoneId zone = graph.dateZone(job, root.get());
+        return WorkUnit.isSameZone(zone, graph.dateZone(parent, root.get())) ? unit : unit.withZone(zone);
     }
 
     public WorkUnit beside(Job job, Job other, WorkUnit unit) {
@@ -174,7 +178,7 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
         if (axis.periodic().isPresent()) {
             Job join = axis.periodic().get();
             ZoneId zone = graph.periodZone(join).orElseThrow();
-            boolean ofFirstJob = !hasOwnZone(join) && !hasOwnZone(other) && areFirstJobsIn(zone, axis);
+            boolean ofFirstJob = !hasOwnZone(other, axis.roots()) && areAllIn(zone, axis.roots());
             own = ofPeriod(axis, instantInPeriod(axis, other.name(), unit), ofFirstJob ? unit.zone() : zone);
         } else if (unit.span().isPresent() || (axis.roots().size() > 1 && !unit.isRequested())) {
             own = axis.rounds().isPresent() || unit.span().isPresent()
@@ -182,7 +186,7 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
                     : WorkUnit.of(unit.at(), unit.zone(), false);
         }
         own = own.withVariant(unit.variant());
-        return hasOwnZone(job) || (hasOwnZone(other) && own.span().isEmpty())
+        return hasOwnZone(job, axis.roots()) || (hasOwnZone(other, axis.roots()) && own.span().isEmpty())
                 ? own.withZone(graph.dateZone(job, other.name()))
                 : own;
     }
@@ -312,13 +316,10 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
 
     /** Whether the job's periods or rounds are in the zone of its first jobs, so that an edit of that zone moves both alike. */
     public boolean followsFirstJobs(Job job, InstantAxis axis) {
-        return !hasOwnZone(job)
-                && axis.periodic().filter(UnitNamer::hasOwnZone).isEmpty()
-                && areFirstJobsIn(zoneOf(job, axis), axis);
+        return axis.periodic().filter(join -> hasOwnZone(join, axis.roots())).isEmpty() && areAllIn(zoneOf(job, axis), axis.roots());
     }
 
-    private boolean areFirstJobsIn(ZoneId zone, InstantAxis axis) {
-        return axis.roots().stream()
+    private boolean areAllIn(ZoneId zone, List<Job> roots) { return roots.stream()
                 .allMatch(root ->
                         WorkUnit.isSameZone(graph.timetables().apply(root).zone(), zone));
     }
@@ -339,7 +340,12 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
                 : graph.timetables().apply(axis.roots().get(0)).zone();
     }
 
-    public static boolean hasOwnZone(Job job) {
+    /** Whether the job is a follower whose {@code timezone} differs from that of one of these first jobs. */
+    public boolean hasOwnZone(Job job, List<Job> roots) {
+        return statesZone(job) && !areAllIn(graph.timetables().apply(job).zone(), roots);
+    }
+
+    private static boolean statesZone(Job job) {
         return job.definition().hasParents() && !job.definition().timezone().isEmpty();
     }
 

@@ -200,7 +200,7 @@ final class StepExplainer {
                 .or(() -> Optional.of(ChainStep.of(job, StepState.WAITING, StepReason.NONE))
                         .filter(any -> chain.run().finishedAt().isEmpty()));
         String when = " for "
-                + times.format(job, chain.run().at(), chain.run().unit().filter(any -> !UnitNamer.hasOwnZone(job)))
+                + times.format(job, chain.run().at(), found.flatMap(ChainStep::unit).or(chain.run()::unit))
                 + ": ";
         return found.filter(step -> step.run().isEmpty())
                 .flatMap(step -> switch (step.state()) {

@@ -238,7 +238,7 @@ final class OutcomeIndex {
                 ? own.find(unit).filter(same -> !own.excludes(same.unit(), of(parent), unit))
                 : beforeJoining(own, unit)
                         .or(() -> own.spanning(
-                                inPeriod(own, parent, unit), own.followsFirstJobs && !UnitNamer.hasOwnZone(parent)));
+                                inPeriod(own, parent, unit), own.followsFirstJobs && !namer.hasOwnZone(parent, own.axis.roots())));
         return period.map(JobOutcomes.UnitRecords::unit)
                 .orElseGet(() -> own.recorded(
                         UnitNamer.inherits(own.job)

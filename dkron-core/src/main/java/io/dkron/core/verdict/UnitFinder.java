@@ -147,7 +147,7 @@ final class UnitFinder {
                             .axis
                             .alignerOf(ancestor.name())
                             .timesOf(unit.span().get()));
-            return inSpan(theirs, aligned, index.of(job).followsFirstJobs && !UnitNamer.hasOwnZone(ancestor));
+            return inSpan(theirs, aligned, index.of(job).followsFirstJobs && !index.namer.hasOwnZone(ancestor, theirs.axis.roots()));
         } else if (same.isPresent()) {
             return List.of(same.get());
         } else if (theirs.axis.names().equals(index.of(job).axis.names())) {
@@ -159,7 +159,7 @@ final class UnitFinder {
     /** A day from before the job became a join has no span. It goes with the parent's work of its date, or else of today's period. */
     private List<WorkUnit> ofOtherSchedule(JobOutcomes theirs, JobOutcomes own, WorkUnit unit) {
         if (unit.isPlainDate()) {
-            boolean byLocalTime = own.followsFirstJobs && !UnitNamer.hasOwnZone(theirs.job);
+            boolean byLocalTime = own.followsFirstJobs && !index.namer.hasOwnZone(theirs.job, theirs.axis.roots());
             List<WorkUnit> ofDate =
                     inSpan(theirs, unit.withSpan(JoinPeriod.DAY.around(unit.at(), unit.zone())), byLocalTime);
             if (ofDate.size() == 1 || (!ofDate.isEmpty() && own.axis.joinsInstants())) {
