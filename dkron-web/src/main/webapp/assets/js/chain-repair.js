@@ -1,6 +1,6 @@
 // The dialog of a repair: it shows the server's plan, and the server plans again when it starts.
 
-import { doing } from './actions.js';
+import { about, doing } from './actions.js';
 import { jobApi } from './address.js';
 import { request } from './api.js';
 import { bdi, el } from './dom.js';
@@ -8,12 +8,14 @@ import { formDialog } from './form-dialog.js';
 import { note } from './news.js';
 import { planLines } from './repair-plan.js';
 import { chip } from './status.js';
+import { dateWords } from './time.js';
 import { say, sayCount } from './words.js';
 
 /**
  * @typedef {import('./repair-plan.js').Item} Item
  * @typedef {Map<string, string>} Zones of the jobs that have several instants a day
- * @typedef {{starts: Item[], follows: Item[], left: Item[], refused: Item[], added?: number, warnings: string[]}} Plan
+ * @typedef {{day: string, reason: string, start: string[], message: string}} ChangedDay
+ * @typedef {{starts: Item[], follows: Item[], left: Item[], refused: Item[], changed: ChangedDay[], added?: number, warnings: string[]}} Plan
  */
 
 const MAX_OTHERS = 5; // lines, and days in a line, of what does not run
@@ -27,43 +29,47 @@ const OPTIONAL = ['unknown', 'cancelled'];
  * @param {() => void} started
  */
 export async function confirmRepair(job, selection, zones, button, started) {
-    /** @type {(query: string, include: string[]) => Promise<Plan>} */
-    const send = async (query, include) => (await request(jobApi(job, 'repairs') + query, { method: 'POST', body: JSON.stringify({ ...selection, include }) })).data;
+    /** @type {(query: string, choices: {include?: string[], start?: string[]}) => Promise<Plan>} */
+    const send = async (query, choices) => (await request(jobApi(job, 'repairs') + query, { method: 'POST', body: JSON.stringify({ ...selection, ...choices }) })).data;
     /** @type {Plan|null} */
-    const plan = await doing(button, 'repair.failed', job, () => send('?dry_run', []));
+    const plan = await doing(button, 'repair.failed', job, () => send('?dry_run', {}));
     if (!plan) {
         return;
     }
-    if (plan.starts.length + plan.left.length === 0 && !plan.added) {
+    if (plan.starts.length + plan.left.length + plan.changed.length === 0 && !plan.added) {
         note('done', say('repair.nothing'));
         return;
     }
     const offered = [...OPTIONAL.filter((state) => plan.left.some((item) => item.state === state)), ...(plan.added ? ['added'] : [])];
     const boxes = offered.map((value) => el('input', { type: 'checkbox', value }));
-    const included = () => boxes.filter((box) => box.checked).map((box) => box.value);
+    const startBoxes = [...new Set(plan.changed.flatMap(({ start }) => start))].map((value) => el('input', { type: 'checkbox', value }));
+    const checked = (/** @type {HTMLInputElement[]} */ all) => all.filter((box) => box.checked).map((box) => box.value);
+    const chosen = () => ({ include: checked(boxes), start: checked(startBoxes) });
+    const choices = [...startBoxes.map((box) => el('label', { class: 'choice' }, box, el('span', {}, about('repair.start', box.value)))),
+        ...boxes.map((box) => el('label', { class: 'choice' }, box, el('span', {}, say(`repair.include.${box.value}`))))];
     let shown = plan;
     const show = (/** @type {Plan} */ newer) => {
         shown = newer;
         return planNodes(newer, zones);
     };
     const preview = el('div', { class: 'repair-plan', role: 'status' }, planNodes(plan, zones));
-    const dialog = formDialog(say('repair.title'), [preview, ...boxes.map((box) => el('label', { class: 'choice' }, box, el('span', {}, say(`repair.include.${box.value}`))))],
+    const dialog = formDialog(say('repair.title'), [preview, ...choices],
         say('grid.repair'), async () => {
-            const current = await send('?dry_run', included());
+            const current = await send('?dry_run', chosen());
             const agreed = new Set(runsOf(shown));
             if (!runsOf(current).every((run) => agreed.has(run))) {
                 preview.replaceChildren(...show(current));
                 throw new Error(say('repair.changed'));
             }
-            const { starts, refused } = await send('', included());
+            const { starts, refused } = await send('', chosen());
             note(refused.length > 0 ? 'failed' : 'done', el('p', {}, sayCount('repair.started', starts.length)), section('repair.refused', refused, zones, MAX_OTHERS));
             started();
         });
     dialog.scrollTop = 0; // the focus on a box below a long plan has scrolled its start away
     dialog.addEventListener('change', async () => {
-        const asked = included();
+        const asked = chosen();
         const nodes = await send('?dry_run', asked).then((changed) => () => show(changed), (failure) => () => [el('p', { class: 'fault' }, bdi(failure.message))]);
-        if (String(asked) === String(included())) {
+        if (JSON.stringify(asked) === JSON.stringify(chosen())) {
             preview.replaceChildren(...nodes());
         }
     });
@@ -75,10 +81,22 @@ function runsOf({ starts, follows }) {
 }
 
 /** @param {Plan} plan @param {Zones} zones @returns {Node[]} */
-function planNodes({ starts, follows, left, warnings }, zones) {
-    return [...warnings.map((text) => el('p', { class: 'banner' }, bdi(text))), ...(starts.length === 0 ? [el('p', {}, say('repair.noStart'))] : []),
+function planNodes({ starts, follows, left, changed, warnings }, zones) {
+    return [...warnings.map((text) => el('p', { class: 'banner' }, bdi(text))), ...changeNodes(changed),
+        ...(starts.length === 0 ? [el('p', {}, say('repair.noStart'))] : []),
         ...section('repair.starts', starts, zones), ...section('repair.follows', follows.filter((item) => !item.conditional), zones),
         ...section('repair.mayFollow', follows.filter((item) => item.conditional), zones), ...section('repair.left', left, zones, MAX_OTHERS)];
+}
+
+/** A banner for each cause. Only a day without a step to offer needs the server's advice. @param {ChangedDay[]} changed @returns {Node[]} */
+function changeNodes(changed) {
+    return [...new Set(changed.map(({ reason }) => reason))].map((cause) => {
+        const own = changed.filter(({ reason }) => reason === cause);
+        const days = [...new Set(own.map(({ day }) => day))];
+        const named = days.slice(0, MAX_OTHERS).map((day) => dateWords(day)).join(', ') + (days.length > MAX_OTHERS ? ` ${sayCount('names.more', days.length - MAX_OTHERS)}` : '');
+        const stuck = own.find(({ start }) => start.length === 0);
+        return el('p', { class: 'banner' }, say(`repair.changed.${cause}`, named), ' ', stuck ? bdi(stuck.message) : say('repair.choose'));
+    });
 }
 
 /** @param {string} title a key of the words @param {Item[]} items @param {Zones} zones @param {number} [limit] @returns {Node[]} */

@@ -200,7 +200,7 @@ async function start(name, body) {
 function openForm(job, changed) {
     const [from, to] = [el('input', { type: 'date', required: true }), el('input', { type: 'date', required: true })];
     const parallel = el('input', { type: 'number', min: '1', max: '100', value: '1', required: true });
-    const [missed, chain] = [el('input', { type: 'checkbox' }), el('input', { type: 'checkbox' })];
+    const [missed, chain] = [el('input', { type: 'checkbox' }), el('input', { type: 'checkbox', prop: { checked: Boolean(job.dependent_jobs?.length) } })];
     const params = parameterFields(job.params ?? {});
     const outlook = el('div', { class: 'backfill-preview', role: 'status' });
     const line = (/** @type {string} */ text) => el('p', { class: 'muted' }, bdi(text));

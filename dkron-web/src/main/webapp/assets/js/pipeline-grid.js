@@ -22,7 +22,7 @@ const MAX_ROWS = 200;
 const MAX_ROOMY_ROWS = 8; // with more, the cells are small and have no duration below them, so that all fit on the first screen
 const SIZES = ['30', '90'];
 const EXPLAINED = ['expired', 'no-record', 'parent-expired', 'lost', 'rollback', 'inactive', 'schedule', 'added', 'when', 'condition', 'missing-key',
-    'no-branch', 'chain-timeout'];
+    'edited', 'chain-timeout'];
 /** @type {Record<string, [number, number]>} rows and columns to move by */
 const MOVES = { ArrowUp: [-1, 0], ArrowDown: [1, 0], ArrowLeft: [0, -1], ArrowRight: [0, 1] };
 

@@ -8,7 +8,7 @@ import { instant } from './time.js';
  * @typedef {{name: string, state: string, needs: Need[], join?: string, reason?: string, message?: string, group?: string,
  *     needed?: boolean, tolerated?: boolean, suspended?: boolean, started_at?: string, finished_at?: string|null}} Step its state is empty if it takes no part in the chain run
  * @typedef {{id: string, state: string, root?: string, backfill?: string, at: string, started_at: string, finished_at: string|null,
- *     timezone?: string, resumes: number, repeated?: boolean, restarts?: string[], jobs: Step[]}} ChainRun
+ *     timezone?: string, resumes: number, repeated?: boolean, restarts?: string[], changed?: {at: string, day: string}, jobs: Step[]}} ChainRun
  * @typedef {{ready: number, start: number, end: number, after?: Timing, critical: boolean}} Timing after: the step that made it ready
  */
 

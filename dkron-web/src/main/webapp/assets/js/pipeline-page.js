@@ -158,8 +158,10 @@ export class PipelinePage extends Page {
         cancel.dataset.focus = 'cancel';
         return [chip(run.state),
             el('span', {}, say('chain.run'), ' ', runWords(run, zone)),
-            isResumable(run) ? resume : [], run.state === 'running' && may('run') ? cancel : [],
+            isResumable(run) ? resume : [], run.changed && may('run') ? this.#repairButton(run.changed.day) : [],
+            run.state === 'running' && may('run') ? cancel : [],
             run.state === 'incomplete' ? el('p', { class: 'muted' }, say('pipelines.incomplete')) : [],
+            run.changed ? el('p', { class: 'muted' }, say('chain.changed')) : [],
             run.repeated ? el('p', { class: 'muted' }, say('chain.repeated')) : []];
     }
 
@@ -172,7 +174,7 @@ export class PipelinePage extends Page {
             if (isResumable(run)) {
                 confirmResume(run, () => this.reload());
             } else {
-                note('failed', say({ running: 'chain.again.running', success: 'chain.resume.done' }[run.state] ?? (run.repeated ? 'chain.repeated' : 'chain.resume.nothing')));
+                note('failed', say({ running: 'chain.again.running', success: 'chain.resume.done' }[run.state] ?? (run.repeated ? 'chain.repeated' : run.changed ? 'chain.changed' : 'chain.resume.nothing')));
             }
         }
     }

@@ -66,6 +66,15 @@ final class ChainGridCommand extends ApiCommand {
         return Fields.objects(Fields.list(grid.object(), "jobs"));
     }
 
+    /** The days of a grid or a repair that wait for a person's choice. */
+    static List<Map<String, Object>> changed(Map<String, Object> answer) {
+        return Fields.objects(Fields.list(answer, "changed"));
+    }
+
+    static String describeChange(Map<String, Object> day) {
+        return Safe.text("changed: " + Fields.text(day, "unit") + ": " + Fields.text(day, "message"));
+    }
+
     static List<Map<String, Object>> instants(Map<String, Object> job) {
         return Fields.objects(Fields.list(job, "instants"));
     }
@@ -77,6 +86,7 @@ final class ChainGridCommand extends ApiCommand {
             json(answer.body());
         } else {
             table(jobs(answer));
+            changed(answer.object()).forEach(day -> out().println(describeChange(day)));
         }
         out().flush();
         return OK;

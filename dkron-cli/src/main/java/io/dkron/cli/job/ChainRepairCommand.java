@@ -1,21 +1,23 @@
 package io.dkron.cli.job;
 
+import static io.dkron.cli.job.RepairRounds.rows;
+
+import io.dkron.cli.client.Answer;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
+import io.dkron.cli.job.RepairRounds.Run;
 import io.dkron.cli.print.Safe;
 import io.dkron.core.json.Json;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Parameters;
         name = "repair",
         description = {
             "Run what failed, was missed, was not reached or is stale in a pipeline for a past time, and wait for the end.",
-            "Exits with 0 if nothing of that kind is left or under way then, with 1 otherwise."
+            "Exits with 0 if all days of that time are done then, with 1 otherwise."
         })
 final class ChainRepairCommand extends ApiCommand {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -59,8 +61,15 @@ final class ChainRepairCommand extends ApiCommand {
     @Option(
             names = "--parallel",
             paramLabel = "<n>",
-            description = "repair at most so many days at once, oldest first; by default all at once")
+            description = "repair at most so many days at once, oldest first (default: 1)")
     private Optional<Integer> parallel = Optional.empty();
+
+    @Option(
+            names = "--start",
+            split = ",",
+            paramLabel = "<job>",
+            description = "run the days that have changed from these steps, by today's definitions")
+    private List<String> start = new ArrayList<>();
 
     @Option(names = "--dry-run", description = "show the plan, and run nothing")
     private boolean dryRun;
@@ -70,7 +79,7 @@ final class ChainRepairCommand extends ApiCommand {
             description = "do not ask; without a terminal it never does")
     private boolean yes;
 
-    @Option(names = "--no-wait", description = "return once the repair has started")
+    @Option(names = "--no-wait", description = "start all days at once, and return")
     private boolean noWait;
 
     ChainRepairCommand(Surroundings surroundings) {
@@ -86,10 +95,14 @@ final class ChainRepairCommand extends ApiCommand {
         }
         boolean asks = !yes && surroundings().terminal().person();
         Map<String, Object> body = new TreeMap<>(Map.of("from", from, "to", to, "include", include));
+        if (!start.isEmpty()) {
+            body.put("start", start);
+        }
         if (dryRun || asks) {
             Map<String, Object> plan = send(api, "/repairs?dry_run", body);
             print(plan, "would start");
             if (dryRun) {
+                printChanged(ChainGridCommand.changed(plan));
                 return OK;
             } else if (rows(plan, "starts").isEmpty()) {
                 return result(api);
@@ -106,75 +119,73 @@ final class ChainRepairCommand extends ApiCommand {
                 return FAILED;
             }
         }
-        boolean refused = false;
-        List<Deque<String>> running = new ArrayList<>();
-        if (parallel.isPresent()) { // an interrupted repair may have left some days running
-            grid(api).underWay().forEach(paths -> running.add(new ArrayDeque<>(paths)));
-        }
-        for (Map<String, Object> part : parallel.isPresent() ? byDay(api, body) : List.of(body)) {
-            await(api, running, parallel.orElse(1) - 1);
-            Map<String, Object> repair = send(api, "/repairs", part);
-            print(repair, "started");
-            refused |= !rows(repair, "refused").isEmpty();
-            running.add(rows(repair, "starts").stream()
-                    .map(ChainRepairCommand::path)
-                    .distinct()
-                    .collect(Collectors.toCollection(ArrayDeque::new)));
-        }
         if (noWait) {
-            return refused ? FAILED : OK;
+            Map<String, Object> repair = send(api, "/repairs", body);
+            print(repair, "started");
+            printChanged(ChainGridCommand.changed(repair));
+            return rows(repair, "refused").isEmpty()
+                            && ChainGridCommand.changed(repair).isEmpty()
+                    ? OK
+                    : FAILED;
         }
-        await(api, running, 0);
-        int result = result(api);
-        return refused ? FAILED : result;
+        repairInRounds(api, body);
+        return result(api);
     }
 
-    /**
-     * A request for each day that has something to run, oldest first. Prints what the plan leaves on the other days. An instant
-     * is on two days if the jobs' zones differ, and then belongs to the first.
-     */
-    private List<Map<String, Object>> byDay(ApiClient api, Map<String, Object> body) {
+    private void repairInRounds(ApiClient api, Map<String, Object> body) {
+        int most = parallel.orElse(1);
+        RepairRounds rounds = new RepairRounds(most == 1);
         Map<String, Object> plan = send(api, "/repairs?dry_run", body);
-        Map<String, String> dayOf = toRun(plan)
-                .collect(Collectors.toMap(
-                        row -> Fields.text(row, "at"),
-                        row -> Fields.text(row, "day"),
-                        BinaryOperator.minBy(Comparator.<String>naturalOrder())));
-        if (dayOf.isEmpty()) {
+        List<List<String>> days = rounds.next(plan);
+        if (days.isEmpty()) {
             print(plan, "started");
-            return List.of();
+            return;
         }
+        Set<String> planned = days.stream().flatMap(List::stream).collect(Collectors.toSet());
         rows(plan, "left").stream()
-                .filter(row -> !dayOf.containsKey(Fields.text(row, "at")))
+                .filter(row -> !planned.contains(Fields.text(row, "at")))
                 .forEach(row -> printWithMessage("left", row));
-        return dayOf.keySet().stream()
-                .sorted()
-                .collect(Collectors.groupingBy(dayOf::get, TreeMap::new, Collectors.toList()))
-                .values()
-                .stream()
-                .map(instants ->
-                        Map.<String, Object>of("from", from, "to", to, "include", include, "instants", instants))
-                .toList();
+        List<Deque<String>> running = new ArrayList<>(); // an interrupted repair may have left some days running
+        grid(api).underWay().forEach(paths -> running.add(new ArrayDeque<>(paths)));
+        while (!days.isEmpty()) {
+            for (List<String> instants : days) {
+                await(api, running, most - 1);
+                running.add(startDay(api, body, instants));
+            }
+            await(api, running, 0);
+            body.remove("start"); // its steps have run, and a further round must not repeat them
+            days = rounds.next(send(api, "/repairs?dry_run", body));
+        }
     }
 
-    private record Run(String job, String at) {}
+    /** Returns the paths of what it has started. */
+    private Deque<String> startDay(ApiClient api, Map<String, Object> body, List<String> instants) {
+        Map<String, Object> day = new TreeMap<>(body);
+        day.put("instants", instants);
+        Map<String, Object> repair = send(api, "/repairs", day);
+        print(repair, "started");
+        return rows(repair, "starts").stream()
+                .map(ChainRepairCommand::path)
+                .distinct()
+                .collect(Collectors.toCollection(ArrayDeque::new));
+    }
 
-    private static Stream<Map<String, Object>> toRun(Map<String, Object> plan) {
-        return Stream.of("starts", "follows").flatMap(list -> rows(plan, list).stream());
+    private void printChanged(List<Map<String, Object>> days) {
+        days.forEach(day -> out().println(surroundings().terminal().red(ChainGridCommand.describeChange(day))));
+        Set<List<String>> starts =
+                days.stream().map(day -> Fields.strings(day, "start")).collect(Collectors.toSet());
+        if (days.size() > 1 && starts.size() == 1 && !starts.contains(List.of())) {
+            out().println(Safe.text("  for all these days: dkron chain repair " + job + " --from " + from + " --to "
+                    + to + " --start " + String.join(",", starts.iterator().next())));
+        }
     }
 
     private static Set<Run> runs(Map<String, Object> plan) {
-        return toRun(plan)
-                .map(row -> new Run(Fields.text(row, "job"), Fields.text(row, "at")))
-                .collect(Collectors.toSet());
+        return RepairRounds.toRun(plan).map(Run::of).collect(Collectors.toSet());
     }
 
     private Map<String, Object> send(ApiClient api, String route, Map<String, Object> body) {
         return api.ask(Call.post(Call.job(job, route), Json.write(body))).object();
-    }
-
-    private static List<Map<String, Object>> rows(Map<String, Object> repair, String list) {
-        return Fields.objects(Fields.list(repair, list));
     }
 
     private void print(Map<String, Object> repair, String verb) {
@@ -225,16 +236,16 @@ final class ChainRepairCommand extends ApiCommand {
     }
 
     private RepairResult grid(ApiClient api) {
-        return new RepairResult(
-                ChainGridCommand.jobs(api.ask(ChainGridCommand.request(job, Optional.of(from), Optional.of(to)))),
-                include);
+        Answer grid = api.ask(ChainGridCommand.request(job, Optional.of(from), Optional.of(to)));
+        return new RepairResult(ChainGridCommand.jobs(grid), ChainGridCommand.changed(grid.object()), include);
     }
 
     private int result(ApiClient api) {
         RepairResult result = grid(api);
         List<String> open = result.open();
         open.forEach(line -> out().println(surroundings().terminal().red("not done: " + Safe.text(line))));
+        printChanged(result.changed());
         out().println(result.summary());
-        return open.isEmpty() ? OK : FAILED;
+        return open.isEmpty() && result.changed().isEmpty() ? OK : FAILED;
     }
 }

@@ -72,10 +72,9 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
         boolean resumable = !Fields.list(run, "restarts").isEmpty();
         out.println(
                 Safe.text("chain run " + id + ": " + (state.equals("running") ? "still running" : state)) + omitted);
-        // A plain resume is refused then, and the step's own line says what to do.
-        boolean hasLostBranch =
-                jobs(run).stream().anyMatch(job -> Fields.text(job, "reason").equals("no-branch"));
-        if (!state.equals("running") && !state.equals("success") && resumable && !hasLostBranch) {
+        if (run.containsKey("changed")) {
+            out.println("  its day has changed: " + Safe.text(Fields.text(Fields.object(run, "changed"), "message")));
+        } else if (!state.equals("running") && !state.equals("success") && resumable) {
             out.println("  continue with: dkron chain resume " + Safe.text(id));
         }
     }

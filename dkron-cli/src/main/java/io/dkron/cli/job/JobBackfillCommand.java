@@ -47,8 +47,11 @@ final class JobBackfillCommand extends ApiCommand {
             description = "only instants that were missed and not made up for, or failed in earlier backfills")
     private String only = "";
 
-    @Option(names = "--chain", description = "run the job's followers too")
+    @Option(names = "--chain", description = "run the job's followers too (default)")
     private boolean chain;
+
+    @Option(names = "--alone", description = "run only this job, without its followers")
+    private boolean alone;
 
     @Option(
             names = {"-p", "--param"},
@@ -91,10 +94,14 @@ final class JobBackfillCommand extends ApiCommand {
         if (from.isPresent() != to.isPresent()) {
             throw wrong("give both --from and --to");
         }
+        if (chain && alone) {
+            throw wrong("give --chain or --alone, not both");
+        }
         if (stop.isPresent() && (from.isPresent() || dryRun || retry.isPresent() || stopped.isPresent())) {
             throw wrong("--stop takes no other option");
         }
-        boolean hasOptions = from.isPresent() || parallel.isPresent() || !only.isEmpty() || chain || !params.isEmpty();
+        boolean hasOptions =
+                from.isPresent() || parallel.isPresent() || !only.isEmpty() || chain || alone || !params.isEmpty();
         if ((retry.isPresent() && hasOptions) || (stopped.isPresent() && (hasOptions || retry.isPresent()))) {
             throw wrong((stopped.isPresent() ? "--continue" : "--retry")
                     + " uses the options of that backfill; it takes only --dry-run and --no-wait");
@@ -128,7 +135,7 @@ final class JobBackfillCommand extends ApiCommand {
     }
 
     private Map<String, Object> request() {
-        return Map.of(
+        Map<String, Object> request = new LinkedHashMap<>(Map.of(
                 "from",
                 from.orElseThrow(),
                 "to",
@@ -137,10 +144,12 @@ final class JobBackfillCommand extends ApiCommand {
                 parallel.orElse(1),
                 "only",
                 only,
-                "chain",
-                chain,
                 "params",
-                params);
+                params));
+        if (chain || alone) {
+            request.put("chain", chain);
+        }
+        return request;
     }
 
     private Map<String, Object> retryRequest(ApiClient api, String id) {

@@ -2,6 +2,7 @@ package io.dkron.cli.job;
 
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -16,21 +17,29 @@ import java.util.stream.Stream;
 /** Reads from a pipeline's grid what a repair has left. */
 final class RepairResult {
     /** A day counts under the first of these that it has, so causes come before their effects. */
-    private static final List<String> REASONS =
-            List.of("failed", "missed", "cancelled", "unknown", "running", "waiting", "not_reached", "stale");
+    private static final List<String> REASONS = List.of(
+            "changed", "failed", "missed", "cancelled", "unknown", "running", "waiting", "not_reached", "stale");
 
     private static final Set<String> UNDER_WAY = Set.of("running", "waiting");
     private static final Set<String> ON_REQUEST = Set.of("unknown", "cancelled");
 
     private final List<Map<String, Object>> jobs;
+    private final List<Map<String, Object>> changed;
     private final List<String> included;
+    /** Nothing was due before it, as far as the pipeline knows. */
+    private final Instant firstRecorded;
 
     /** The days on which a first job is yet to be due, so that its followers wait as they should. */
     private final Set<String> notDue;
 
     /** @param included the states that the repair was told to run too */
-    RepairResult(List<Map<String, Object>> jobs, List<String> included) {
+    RepairResult(List<Map<String, Object>> jobs, List<Map<String, Object>> changed, List<String> included) {
         this.jobs = jobs;
+        this.changed = changed;
+        firstRecorded = jobs.stream()
+                .map(job -> Fields.time(job, "first_recorded").orElse(Instant.MIN))
+                .min(Instant::compareTo)
+                .orElse(Instant.MIN);
         this.included = included;
         notDue = verdicts()
                 .filter(verdict -> waitsFor(verdict, "schedule"))
@@ -43,11 +52,15 @@ final class RepairResult {
                 + ChainGridCommand.stateOf(verdict) + ")";
     }
 
-    /** What the repair should have done, or is still under way. */
+    List<Map<String, Object>> changed() {
+        return changed;
+    }
+
+    /** What is not done, or is still under way. */
     List<String> open() {
         return jobs.stream()
                 .flatMap(job -> ChainGridCommand.instants(job).stream()
-                        .filter(verdict -> isLeft(verdict) && !needsRequest(verdict))
+                        .filter(this::isLeft)
                         .map(verdict -> describe(Fields.text(job, "name"), verdict)))
                 .toList();
     }
@@ -82,6 +95,7 @@ final class RepairResult {
                 .filter(this::isLeft)
                 .forEach(verdict -> reasonOfDay.merge(
                         Fields.text(verdict, "day"), REASONS.indexOf(Fields.text(verdict, "state")), Math::min));
+        changed.forEach(day -> reasonOfDay.put(Fields.text(day, "day"), REASONS.indexOf("changed")));
         if (reasonOfDay.isEmpty()) {
             return "nothing is left to repair";
         }
@@ -91,7 +105,7 @@ final class RepairResult {
                 + days.entrySet().stream()
                         .map(each -> each.getValue() + " " + REASONS.get(each.getKey()))
                         .collect(Collectors.joining(", ", " (", ")"))
-                + (verdicts().anyMatch(this::needsRequest) ? "; see --include" : "");
+                + (verdicts().filter(this::isLeft).anyMatch(this::needsRequest) ? "; see --include" : "");
     }
 
     private Stream<Map<String, Object>> verdicts() {
@@ -101,6 +115,7 @@ final class RepairResult {
     private boolean isLeft(Map<String, Object> verdict) {
         return REASONS.contains(Fields.text(verdict, "state"))
                 && !waitsFor(verdict, "schedule")
+                && Fields.time(verdict, "at").filter(firstRecorded::isAfter).isEmpty()
                 && !(waitsFor(verdict, "parents") && notDue.contains(Fields.text(verdict, "day")));
     }
 

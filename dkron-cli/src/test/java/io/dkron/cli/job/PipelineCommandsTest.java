@@ -1,7 +1,9 @@
 package io.dkron.cli.job;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.json.Json;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -71,13 +73,83 @@ class PipelineCommandsTest extends CommandTest {
     }
 
     @Test
-    void aRepairSaysThatItLeftUnknownInstants() {
-        answer("{'starts':[]}", "{'jobs':[{'name':'load','instants':[{'day':'03-02','state':'unknown'}]}]}");
+    void aRepairFailsWhileADayIsUnknownUnlessThatIsBeforeTheFirstRecordedOne() {
+        String grid =
+                "{'jobs':[{'name':'load','first_recorded':'2026-03-02T02:00:00Z','instants':[{'day':'d','at':'2026-03-0%dT02:00:00Z','state':'unknown'}]}]}";
+        answer("{'starts':[]}", grid.formatted(3));
         assertThat(dkron("chain", "repair", "load", "--from=a", "--to=b")
-                        .ends(0)
+                        .ends(1)
                         .out())
-                .contains("not repaired: 1 day (1 unknown); see --include")
-                .doesNotContain("nothing is left");
+                .contains("not repaired: 1 day (1 unknown); see --include");
+
+        answer("{'starts':[]}", grid.formatted(1));
+        dkron("chain", "repair", "load", "--from=a", "--to=b").ends(0);
+    }
+
+    @Test
+    void aRepairFailsForChangedDaysAndPrintsOneCommandForAllOfThem() {
+        String day = "{'day':'%1$s','unit':'%1$s','start':['import'],'message':'a step is gone'}";
+        answer(
+                "{'starts':[]}",
+                "{'jobs':[],'changed':[" + day.formatted("03-02") + "," + day.formatted("03-04") + "]}");
+
+        assertThat(dkron("chain", "repair", "load", "--from=a", "--to=b")
+                        .ends(1)
+                        .out())
+                .contains("changed: 03-02: a step is gone", "dkron chain repair load --from a --to b --start import")
+                .endsWith("not repaired: 2 days (2 changed)\n");
+    }
+
+    @Test
+    void aRepairPlansAgainButStartsNoFailedStepTwice() {
+        String row = "{'job':'%s','at':'t%2$d','unit':'%2$d','state':'%3$s','chain_run':'c'}";
+        String load = row.formatted("load", 1, "failed");
+        String sum = row.formatted("sum", 2, "stale");
+        String ended = "{'state':'success'}";
+        answer("{'starts':[" + load + "],'follows':[" + sum + "]}", "{'jobs':[]}", "{'starts':[" + load + "]}", ended);
+        answer("{'starts':[" + load + "," + sum + "]}", "{'starts':[" + sum + "]}", ended);
+        answer("{'starts':[" + load + "," + sum + "]}", "{'jobs':[]}");
+
+        dkron("chain", "repair", "load", "--from=a", "--to=b", "--start=load").ends(0);
+
+        assertThat(server.bodies())
+                .filteredOn(body -> body.contains("instants"))
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("[\"t1\"]", "\"start\""),
+                        second -> assertThat(second).contains("[\"t2\"]").doesNotContain("\"start\""));
+    }
+
+    @Test
+    void missedDaysInARowShareOneBackfill() {
+        String row = "{'job':'load','at':'t%1$d','unit':'%1$d','by':'%2$s'}";
+        String plan = "{'starts':["
+                + String.join(
+                        ",",
+                        row.formatted(1, "backfill"),
+                        row.formatted(2, "backfill"),
+                        row.formatted(3, "resume"),
+                        row.formatted(4, "backfill"))
+                + "]}";
+
+        assertThat(new RepairRounds(true)
+                        .next(Json.readObject(plan.replace('\'', '"').getBytes(UTF_8))))
+                .containsExactly(List.of("t1", "t2"), List.of("t3"), List.of("t4"));
+    }
+
+    @Test
+    void aBackfillLeavesTheChoiceOfFollowersToTheServerUnlessItIsTold() {
+        String finished = "{'id':'b','state':'finished','total':0,'succeeded':0}";
+        answer(finished, finished);
+
+        dkron("job", "backfill", "orders", "--from=a", "--to=b").ends(0);
+        dkron("job", "backfill", "orders", "--from=a", "--to=b", "--alone").ends(0);
+        dkron("job", "backfill", "orders", "--from=a", "--to=b", "--alone", "--chain")
+                .ends(2);
+
+        assertThat(server.bodies())
+                .satisfiesExactly(
+                        plain -> assertThat(plain).doesNotContain("chain"),
+                        alone -> assertThat(alone).contains("\"chain\":false"));
     }
 
     @Test
@@ -96,13 +168,13 @@ class PipelineCommandsTest extends CommandTest {
 
     @Test
     void aParallelRepairStartsTheNextDayOnlyWhenAnotherHasEnded() {
-        String start = "{'job':'load','at':'t%1$d','day':'%1$d','chain_run':'c%1$d'}";
+        String start = "{'job':'load','at':'t%1$d','day':'%1$d','unit':'%1$d','chain_run':'c%1$d'}";
         String running = "{'state':'running'}";
         String ended = "{'state':'success'}";
         answer(
-                "{'jobs':[]}",
                 "{'starts':[" + start.formatted(3) + "," + start.formatted(1) + "," + start.formatted(2) + "],"
                         + "'left':[{'job':'load','at':'t0','day':'0','message':'why'}]}",
+                "{'jobs':[]}",
                 "{'starts':[" + start.formatted(1) + "]}",
                 "{'starts':[" + start.formatted(2) + "]}",
                 running,
@@ -112,6 +184,7 @@ class PipelineCommandsTest extends CommandTest {
                 "{'starts':[" + start.formatted(3) + "]}",
                 ended,
                 ended,
+                "{'starts':[]}",
                 "{'jobs':[]}");
 
         assertThat(dkron("chain", "repair", "load", "--from=a", "--to=b", "--parallel=2")
@@ -122,7 +195,7 @@ class PipelineCommandsTest extends CommandTest {
         String repair = "POST /v1/jobs/load/repairs";
         assertThat(server.asked())
                 .map(call -> call.replace("GET /v1/chain-runs/", ""))
-                .containsSequence(repair + "?dry_run", repair, repair, "c1", "c2", "c1", "c2", repair, "c1", "c3");
+                .containsSequence(repair, repair, "c1", "c2", "c1", "c2", repair, "c1", "c3");
         assertThat(server.bodies())
                 .filteredOn(body -> body.contains("instants"))
                 .map(body -> body.replaceAll(".*\"instants\":\\[\"(\\w+)\"].*", "$1"))
@@ -130,18 +203,19 @@ class PipelineCommandsTest extends CommandTest {
     }
 
     @Test
-    void aParallelRepairCountsTheDaysThatAreRunningAlready() {
+    void aPlainRepairWaitsForTheDaysThatAreRunningAlready() {
         String start = "{'starts':[{'job':'load','at':'t2','day':'2','chain_run':'c2'}]}";
         answer(
-                "{'jobs':[{'name':'load','instants':[{'day':'1','state':'running','chain_run':'c1'}]}]}",
                 start,
+                "{'jobs':[{'name':'load','instants':[{'day':'1','state':'running','chain_run':'c1'}]}]}",
                 "{'state':'running'}",
                 "{'state':'success'}",
                 start,
                 "{'state':'success'}",
+                "{'starts':[]}",
                 "{'jobs':[]}");
 
-        dkron("chain", "repair", "load", "--from=a", "--to=b", "--parallel=1").ends(0);
+        dkron("chain", "repair", "load", "--from=a", "--to=b").ends(0);
 
         assertThat(server.asked())
                 .containsSequence("GET /v1/chain-runs/c1", "GET /v1/chain-runs/c1", "POST /v1/jobs/load/repairs");
@@ -194,13 +268,14 @@ class PipelineCommandsTest extends CommandTest {
     }
 
     @Test
-    void aPlainResumeIsNotAdvisedForAStepThatLostItsBranch() {
-        String run = "{'state':'failed','restarts':['load'],'jobs':[{'name':'load','state':'failed','reason':'%s'}]}";
-        answer("{}", run.formatted(""));
+    void aPlainResumeIsNotAdvisedForADayThatHasChanged() {
+        answer("{}", "{'state':'failed','restarts':['load']}");
         assertThat(dkron("chain", "resume", "c").ends(1).out()).contains("continue with: dkron chain resume c");
 
-        answer("{}", run.formatted("no-branch"));
-        assertThat(dkron("chain", "resume", "c").ends(1).out()).doesNotContain("continue with");
+        answer("{}", "{'state':'failed','restarts':[],'changed':{'message':'a step is gone'}}");
+        assertThat(dkron("chain", "resume", "c").ends(1).out())
+                .contains("its day has changed: a step is gone")
+                .doesNotContain("continue with");
     }
 
     @Test

@@ -1,12 +1,10 @@
 package io.dkron.core.backfill;
 
-import io.dkron.core.execution.BranchGuard;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.problem.Validated;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -16,24 +14,18 @@ import java.util.stream.Stream;
  *
  * @param jobVersion the {@link io.dkron.core.job.Job#version} for which they were computed
  * @param covered instants that {@code only} would select, but that have been repaired in another way or are under way
- * @param guards of the instants that have one
  */
 public record BackfillDraft(
         String jobVersion,
         Validated<BackfillPlan> plan,
         Validated<SortedMap<String, String>> params,
-        Set<Instant> covered,
-        Map<Instant, BranchGuard> guards) {
+        Set<Instant> covered) {
     public BackfillDraft(String jobVersion, Validated<BackfillPlan> plan, Validated<SortedMap<String, String>> params) {
-        this(jobVersion, plan, params, Set.of(), Map.of());
+        this(jobVersion, plan, params, Set.of());
     }
 
     public BackfillDraft without(Set<Instant> instants) {
-        return new BackfillDraft(jobVersion, plan, params, instants, guards);
-    }
-
-    public BackfillDraft guardedBy(Map<Instant, BranchGuard> byInstant) {
-        return new BackfillDraft(jobVersion, plan, params, covered, byInstant);
+        return new BackfillDraft(jobVersion, plan, params, instants);
     }
 
     public BackfillDraft refused(String field, String why) {

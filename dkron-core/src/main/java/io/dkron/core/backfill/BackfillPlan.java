@@ -1,17 +1,13 @@
 package io.dkron.core.backfill;
 
-import io.dkron.core.execution.BranchGuard;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.problem.Problems;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,11 +31,7 @@ public final class BackfillPlan {
     /** The unit that its first instant had when it was accepted; empty in most drafts, and if an older version stored it. */
     private final Optional<WorkUnit> first;
 
-    /** Only for the instants that had undone work below a condition when it was requested. */
-    private final Map<Instant, BranchGuard> guards;
-
-    private BackfillPlan(long[] seconds, Optional<WorkUnit> first, Map<Instant, BranchGuard> guards) {
-        this.guards = Map.copyOf(guards);
+    private BackfillPlan(long[] seconds, Optional<WorkUnit> first) {
         this.first = first;
         this.seconds = seconds;
     }
@@ -47,20 +39,12 @@ public final class BackfillPlan {
     /** @param instants ascending whole seconds, as schedules give them */
     public static BackfillPlan of(Collection<Instant> instants) {
         return new BackfillPlan(
-                instants.stream().mapToLong(Instant::getEpochSecond).toArray(), Optional.empty(), Map.of());
+                instants.stream().mapToLong(Instant::getEpochSecond).toArray(), Optional.empty());
     }
 
     /** With the zone, the form of name and the parameters of this unit for all its instants. */
     public BackfillPlan namedLike(WorkUnit unit) {
-        return new BackfillPlan(seconds, Optional.of(unit), guards);
-    }
-
-    public BackfillPlan guardedBy(Map<Instant, BranchGuard> byInstant) {
-        return new BackfillPlan(seconds, first, byInstant);
-    }
-
-    public BranchGuard guardOf(Instant at) {
-        return guards.getOrDefault(at, BranchGuard.NONE);
+        return new BackfillPlan(seconds, Optional.of(unit));
     }
 
     /** See {@link #namedLike}. */
@@ -111,7 +95,7 @@ public final class BackfillPlan {
     public BackfillPlan without(Stream<Instant> covered) {
         Set<Instant> left = new LinkedHashSet<>(instants());
         covered.forEach(left::remove);
-        return new BackfillPlan(of(left).seconds, first, guards);
+        return new BackfillPlan(of(left).seconds, first);
     }
 
     /** Each instant as the seconds since the one before it, and the first as those since 1970. */
@@ -126,35 +110,7 @@ public final class BackfillPlan {
                 IntStream.range(0, seconds.length)
                         .mapToObj(i -> seconds[i] - (i == 0 ? 0 : seconds[i - 1]))
                         .toList());
-        List<Map<String, Object>> guarded = guardsJson();
-        if (!guarded.isEmpty()) {
-            json.put("guards", guarded);
-        }
         return json;
-    }
-
-    /** Each guard once, since most instants have the same. */
-    private List<Map<String, Object>> guardsJson() {
-        Map<BranchGuard, List<Long>> instants = new LinkedHashMap<>();
-        instants().stream()
-                .filter(guards::containsKey)
-                .forEach(at -> instants.computeIfAbsent(guards.get(at), any -> new ArrayList<>())
-                        .add(at.getEpochSecond()));
-        return instants.entrySet().stream()
-                .<Map<String, Object>>map(each ->
-                        new TreeMap<>(Map.of(BranchGuard.FIELD, each.getKey().steps(), "at", each.getValue())))
-                .toList();
-    }
-
-    private static Map<Instant, BranchGuard> readGuards(List<?> json) {
-        Map<Instant, BranchGuard> guards = new HashMap<>();
-        for (Object each : json) {
-            JsonFields in = fields(Json.object(each));
-            BranchGuard guard = BranchGuard.read(in);
-            in.list("at")
-                    .forEach(second -> guards.put(Instant.ofEpochSecond(Long.parseLong(second.toString())), guard));
-        }
-        return guards;
     }
 
     private static JsonFields fields(Map<String, Object> json) {
@@ -168,8 +124,7 @@ public final class BackfillPlan {
         for (int i = 0; i < seconds.length; i++) {
             seconds[i] = Long.parseLong(steps.get(i).toString()) + (i == 0 ? 0 : seconds[i - 1]);
         }
-        return new BackfillPlan(
-                seconds, WorkUnit.read(fields(json)), readGuards(fields(json).list("guards")));
+        return new BackfillPlan(seconds, WorkUnit.read(fields(json)));
     }
 
     @Override

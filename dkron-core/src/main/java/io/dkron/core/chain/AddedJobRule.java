@@ -12,10 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Decides what a job means for a chain run that began without it (protocol P31). A rename deletes one job and creates another, so it
- * can only be guessed from the deleted steps. Pure.
- */
+/** Decides what a job means for a chain run that began without it (protocol P31). Pure. */
 public final class AddedJobRule {
     private final Map<JobName, ChainStep> steps;
     private final ResumePlan.JobLookup jobs;
@@ -27,19 +24,9 @@ public final class AddedJobRule {
 
     /** Whether the chain run lacks the job's work, and could make up for it without repeating any other. */
     public boolean isMissing(Job added) {
-        return !mayBeRenamed(added)
-                && Lineage.reachable(jobs.dependents().apply(added.name()), jobs.dependents()).stream()
-                        .flatMap(this::stepOf)
-                        .allMatch(step -> step.state() == StepState.NOT_REACHED);
-    }
-
-    /** Whether a step that had succeeded after one of the job's parents was deleted. */
-    public boolean mayBeRenamed(Job added) {
-        List<JobName> parents = added.definition().parents();
-        return steps.values().stream()
-                .filter(this::isDeletedSuccess)
-                .flatMap(AddedJobRule::parentsOf)
-                .anyMatch(parents::contains);
+        return Lineage.reachable(jobs.dependents().apply(added.name()), jobs.dependents()).stream()
+                .flatMap(this::stepOf)
+                .allMatch(step -> step.state() == StepState.NOT_REACHED);
     }
 
     /** The job's parents of today that a restart of its step neither waits for nor gets the results of. */
@@ -48,22 +35,6 @@ public final class AddedJobRule {
         return jobs.parents(step.job()).stream()
                 .filter(parent -> !known.contains(parent))
                 .toList();
-    }
-
-    /** How many successful steps directly above this one, or above each other, were deleted. So many new jobs may be renamed ones. */
-    public int deletedAbove(ChainStep step) {
-        return Lineage.reachable(deletedParents(step), this::deletedParents).size();
-    }
-
-    private List<ChainStep> deletedParents(ChainStep step) {
-        return parentsOf(step)
-                .flatMap(this::stepOf)
-                .filter(this::isDeletedSuccess)
-                .toList();
-    }
-
-    private boolean isDeletedSuccess(ChainStep step) {
-        return step.status().countsAsSuccess() && jobs.of(step).isEmpty();
     }
 
     private Stream<ChainStep> stepOf(JobName job) {

@@ -1,6 +1,5 @@
 package io.dkron.core.chain;
 
-import io.dkron.core.execution.BranchGuard;
 import io.dkron.core.execution.RunClass;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkUnit;
@@ -22,7 +21,6 @@ import java.util.TreeMap;
  * @param finishedAt empty while it is open
  * @param resume how often it was resumed, and how far the last resume has come
  * @param steps how many steps it had when it ended; 0 while it is open
- * @param guard set by the request that began or last resumed it
  */
 public record ChainRun(
         String id,
@@ -32,15 +30,14 @@ public record ChainRun(
         Optional<Instant> finishedAt,
         State state,
         Resume resume,
-        int steps,
-        BranchGuard guard) {
+        int steps) {
 
     /**
      * @param resetting it is decided, but not all steps are reset yet (protocol P5)
      * @param from the job that it starts; empty for all that did not succeed
      * @param waiting none of its runs has started yet
-     * @param rootNumber a repair relies on the files of the root's run, so it must start before the root's last number exceeds this;
-     *     0 for other resumes
+     * @param rootNumber it relies on the files of the root's run, so it must start before the root's last number exceeds this;
+     *     0 if it does not
      * @param timedFrom when the resume began; empty for a repair, to which no {@code chain_timeout} applies
      */
     public record Resume(
@@ -120,7 +117,7 @@ public record ChainRun(
     }
 
     public static ChainRun opened(String id, JobName root, Origin origin, Instant now) {
-        return new ChainRun(id, root, origin, now, Optional.empty(), State.RUNNING, Resume.NEVER, 0, BranchGuard.NONE);
+        return new ChainRun(id, root, origin, now, Optional.empty(), State.RUNNING, Resume.NEVER, 0);
     }
 
     /**
@@ -180,8 +177,7 @@ public record ChainRun(
                 Optional.of(now),
                 State.of(all),
                 new Resume(resumes(), false, Optional.empty(), false, 0, resume.timedFrom()),
-                all.size(),
-                guard);
+                all.size());
     }
 
     /** Open again, with its steps still to be reset. For {@code timedFrom}, see {@link Resume}. */
@@ -193,14 +189,13 @@ public record ChainRun(
                 startedAt,
                 Optional.empty(),
                 State.RUNNING,
-                new Resume(resumes() + 1, true, from, true, resume.rootNumber(), timedFrom),
-                0,
-                guard);
+                new Resume(resumes() + 1, true, from, true, from.isEmpty() ? resume.rootNumber() : 0, timedFrom),
+                0);
     }
 
     /** Open again, since a lost run of it has got its result. */
     public ChainRun reopened() {
-        return new ChainRun(id, root, origin, startedAt, Optional.empty(), State.RUNNING, resume, 0, guard);
+        return new ChainRun(id, root, origin, startedAt, Optional.empty(), State.RUNNING, resume, 0);
     }
 
     public ChainRun afterReset() {
@@ -233,14 +228,10 @@ public record ChainRun(
                 origin.rerun(),
                 Optional.of(unit),
                 origin.previous());
-        return new ChainRun(id, root, named, startedAt, finishedAt, state, resume, steps, guard);
-    }
-
-    public ChainRun withGuard(BranchGuard value) {
-        return new ChainRun(id, root, origin, startedAt, finishedAt, state, resume, steps, value);
+        return new ChainRun(id, root, named, startedAt, finishedAt, state, resume, steps);
     }
 
     private ChainRun withResume(Resume changed) {
-        return new ChainRun(id, root, origin, startedAt, finishedAt, state, changed, steps, guard);
+        return new ChainRun(id, root, origin, startedAt, finishedAt, state, changed, steps);
     }
 }

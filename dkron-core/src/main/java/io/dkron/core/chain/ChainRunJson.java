@@ -1,6 +1,5 @@
 package io.dkron.core.chain;
 
-import io.dkron.core.execution.BranchGuard;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobName;
@@ -56,7 +55,6 @@ public final class ChainRunJson {
             if (run.resume().rootNumber() != 0) {
                 json.number("root_number", run.resume().rootNumber());
             }
-            run.guard().write(json);
         });
     }
 
@@ -85,8 +83,7 @@ public final class ChainRunJson {
                                 in.bool("waiting", false),
                                 in.integer("root_number", 0, Long.MAX_VALUE, 0),
                                 in.time("timed_from")),
-                        count(in, "steps"),
-                        BranchGuard.read(in)));
+                        count(in, "steps")));
     }
 
     public static byte[] write(ChainStep step) {

@@ -46,6 +46,8 @@ public record StepReason(String code, List<JobName> parents, String note) {
 
     /** The job became a follower after its parents had ended. */
     public static final String ADDED = "added";
+    /** Its {@code when} left the job out, and was then edited to take it. */
+    public static final String EDITED = "edited";
 
     /** The job joins by period or round, and a parent has another run for that which has not ended. */
     public static final String RUNS_UNDER_WAY = "runs-under-way";
@@ -63,9 +65,6 @@ public record StepReason(String code, List<JobName> parents, String note) {
 
     /** The parent's result lacks a key that {@code when} names. */
     public static final String MISSING_KEY = "missing-key";
-
-    /** The step is undone, and an edit has left the value that it was needed for without a branch. The parents are that value's source. */
-    public static final String NO_BRANCH = "no-branch";
 
     public static final String CHAIN_TIMEOUT = "chain-timeout";
 
@@ -119,11 +118,12 @@ public record StepReason(String code, List<JobName> parents, String note) {
             case MARKED -> "it failed, and was marked as done" + (note.isEmpty() ? "" : " " + note);
             case NO_TIMEZONE -> "it has join_period, but its parents share no time zone; set its timezone";
             case ADDED -> "it was added after its parents had ended; a resume runs it and the jobs below it";
+            case EDITED -> "its condition was edited after it had been left out; a resume runs it";
             case WHEN -> describeValue(names);
             case MISSING_KEY ->
                 "the result of " + names + " lacks " + (note.isEmpty() ? "a key" : "the key " + note)
                         + " that its condition needs; once that job writes it, resume from there";
-            case NO_BRANCH -> describeLostBranch(names);
+
             case CHAIN_TIMEOUT -> "it had not ended within its chain_timeout";
             case TOLERATED -> "it failed, which its allow_failure tolerates";
             case INACTIVE -> "it was disabled, or outside starts_at and expires_at";
@@ -143,17 +143,6 @@ public record StepReason(String code, List<JobName> parents, String note) {
             return parents.isEmpty() ? "its branch was not taken" : "the result of " + names + " chose another branch";
         }
         return parents.isEmpty() ? "it has the parameter " + note : "the result of " + names + " has " + note;
-    }
-
-    private String describeLostBranch(String names) {
-        String value = note.isEmpty() ? "a value" : note;
-        return "its work is undone, but "
-                + (parents.isEmpty() ? "the parameters still have " : "the result of " + names + " still has ")
-                + value + ", which takes no branch since the pipeline was edited; "
-                + (parents.isEmpty()
-                        ? "fix the parameter or the conditions, and run the pipeline again"
-                        : "fix that job or the conditions, and resume from there")
-                + "; if the work is no longer needed, mark the step as done";
     }
 
     @Override

@@ -82,7 +82,8 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
                 .filter(then -> then.roots(above.name()).stream()
                         .anyMatch(root -> then.next(root, unit.at().minusNanos(1))
                                         .equals(Optional.of(unit.at()))
-                                && (hasOwnZone || unit.hasZone(
+                                && (hasOwnZone
+                                        || unit.hasZone(
                                                 then.timetables().apply(root).zone()))))
                 .map(then -> new UnitNamer(then, observedOpener))
                 .filter(then -> {
@@ -186,7 +187,8 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
                     : WorkUnit.of(unit.at(), unit.zone(), false);
         }
         own = own.withVariant(unit.variant());
-        return hasOwnZone(job, axis.roots()) || (hasOwnZone(other, axis.roots()) && own.span().isEmpty())
+        return hasOwnZone(job, axis.roots())
+                        || (hasOwnZone(other, axis.roots()) && own.span().isEmpty())
                 ? own.withZone(graph.dateZone(job, other.name()))
                 : own;
     }
@@ -316,10 +318,12 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
 
     /** Whether the job's periods or rounds are in the zone of its first jobs, so that an edit of that zone moves both alike. */
     public boolean followsFirstJobs(Job job, InstantAxis axis) {
-        return axis.periodic().filter(join -> hasOwnZone(join, axis.roots())).isEmpty() && areAllIn(zoneOf(job, axis), axis.roots());
+        return axis.periodic().filter(join -> hasOwnZone(join, axis.roots())).isEmpty()
+                && areAllIn(zoneOf(job, axis), axis.roots());
     }
 
-    private boolean areAllIn(ZoneId zone, List<Job> roots) { return roots.stream()
+    private boolean areAllIn(ZoneId zone, List<Job> roots) {
+        return roots.stream()
                 .allMatch(root ->
                         WorkUnit.isSameZone(graph.timetables().apply(root).zone(), zone));
     }

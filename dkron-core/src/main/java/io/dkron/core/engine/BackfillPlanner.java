@@ -47,7 +47,7 @@ public final class BackfillPlanner {
                 .unless(
                         !definition.hasParents(),
                         "",
-                        "This job follows another one. Backfill the first job of its chain, with chain")
+                        "This job follows another one. Backfill the first job of its chain")
                 .unless(
                         !timetable.followsRuns(),
                         "",

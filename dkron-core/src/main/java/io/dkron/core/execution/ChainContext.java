@@ -17,12 +17,10 @@ import java.util.stream.Stream;
  * @param previous the scheduled instant before its own
  * @param parents the state of each direct parent, by name; empty if no parent started the run
  * @param deadline when its {@code chain_timeout} passes
- * @param guard for the chain run that it begins, if it repeats work that was left undone
  */
-public record ChainContext(
-        Optional<Instant> previous, SortedMap<String, String> parents, Optional<Instant> deadline, BranchGuard guard) {
+public record ChainContext(Optional<Instant> previous, SortedMap<String, String> parents, Optional<Instant> deadline) {
     public static final ChainContext NONE =
-            new ChainContext(Optional.empty(), Collections.emptySortedMap(), Optional.empty(), BranchGuard.NONE);
+            new ChainContext(Optional.empty(), Collections.emptySortedMap(), Optional.empty());
 
     /** The leader stops a run at its deadline. Its node or worker does so this much later, in case no leader can. */
     private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(10);
@@ -32,19 +30,15 @@ public record ChainContext(
     }
 
     public ChainContext withPrevious(Optional<Instant> value) {
-        return new ChainContext(value, parents, deadline, guard);
+        return new ChainContext(value, parents, deadline);
     }
 
     public ChainContext withParents(SortedMap<String, String> value) {
-        return new ChainContext(previous, value, deadline, guard);
+        return new ChainContext(previous, value, deadline);
     }
 
     public ChainContext withDeadline(Optional<Instant> value) {
-        return new ChainContext(previous, parents, value, guard);
-    }
-
-    public ChainContext withGuard(BranchGuard value) {
-        return new ChainContext(previous, parents, deadline, value);
+        return new ChainContext(previous, parents, value);
     }
 
     public boolean hasExpired(Instant now) {
@@ -72,10 +66,9 @@ public record ChainContext(
             json.name("parents").map(parents);
         }
         deadline.ifPresent(at -> json.time("deadline", at));
-        guard.write(json);
     }
 
     static ChainContext read(JsonFields in) {
-        return new ChainContext(in.time("previous"), in.texts("parents"), in.time("deadline"), BranchGuard.read(in));
+        return new ChainContext(in.time("previous"), in.texts("parents"), in.time("deadline"));
     }
 }

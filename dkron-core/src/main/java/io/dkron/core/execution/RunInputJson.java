@@ -36,8 +36,7 @@ public final class RunInputJson {
             "repeats",
             "previous",
             "parents",
-            "deadline",
-            BranchGuard.FIELD);
+            "deadline");
     private static final Set<String> TASK_FIELDS = Set.of("key", "sequence", "attempt", "payload");
 
     private RunInputJson() {}

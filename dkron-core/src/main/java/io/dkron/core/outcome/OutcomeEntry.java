@@ -4,7 +4,7 @@ import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.job.JobName;
 
 /** One record in a job's log of outcomes. All of a job's entries share a prefix, so one list reads them. */
-public sealed interface OutcomeEntry permits OutcomeRecord, ScheduleChange, OutcomeEntry.Horizon {
+public sealed interface OutcomeEntry permits OutcomeRecord, DayRecord, ScheduleChange, OutcomeEntry.Horizon {
     JobName job();
 
     /** The last part of its key. */

@@ -25,6 +25,10 @@ public final class OutcomeJson {
             json.text("job", entry.job().value());
             switch (entry) {
                 case OutcomeRecord outcome -> write(json, outcome);
+                case DayRecord day -> {
+                    day.unit().write(json.text("kind", "day"));
+                    json.text("undone", String.join(" ", day.undone())).text("others", String.join(" ", day.others()));
+                }
                 case ScheduleChange change -> {
                     change.before().write(json.text("kind", "edit").time("written", change.at()));
                     seconds(json, "dates", change.missed().stream().filter(WorkUnit::isDated));
@@ -82,9 +86,16 @@ public final class OutcomeJson {
             return switch (in.text("kind", "")) {
                 case "horizon" -> new OutcomeEntry.Horizon(job, number(in, "through"));
                 case "edit" -> change(job, in);
+                case "day" ->
+                    new DayRecord(job, WorkUnit.read(in).orElseThrow(), words(in, "undone"), words(in, "others"));
                 default -> outcome(job, in);
             };
         });
+    }
+
+    private static List<String> words(JsonFields in, String name) {
+        String text = in.text(name, "");
+        return text.isEmpty() ? List.of() : List.of(text.split(" "));
     }
 
     private static ScheduleChange change(JobName job, JsonFields in) {

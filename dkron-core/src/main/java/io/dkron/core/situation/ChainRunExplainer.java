@@ -3,24 +3,22 @@ package io.dkron.core.situation;
 import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.chain.AddedJobRule;
 import io.dkron.core.chain.BlockerRule;
-import io.dkron.core.chain.BranchReviewer;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ResumePlan;
-import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.problem.Validated;
+import io.dkron.core.verdict.ChangedDay;
 import io.dkron.core.verdict.RerunAdvisor;
 import io.dkron.core.verdict.ResumePreparer;
 import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.core.verdict.VerdictState;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -37,6 +35,7 @@ public final class ChainRunExplainer {
     private final RerunAdvisor advisor;
     private final ResumePlan.JobLookup jobs;
     private final Map<ChainRun, ResumePlan> plans = new HashMap<>();
+
     private final Map<ChainRun, Boolean> repeated = new HashMap<>();
 
     public ChainRunExplainer(JobFacts facts, JobArchive archive) {
@@ -49,9 +48,13 @@ public final class ChainRunExplainer {
                 job -> !facts.suspensionsOf(job).isEmpty());
     }
 
-    /** The jobs that this caller's resume would start. Empty if none would, or if the work was repeated since. */
+    /** The jobs that this caller's resume would start. Empty if none would, if the work was repeated since, or if its day has changed. */
     public List<JobName> restarts(ChainRun run, Collection<ChainStep> steps) {
-        return run.steps() != steps.size() || isRepeated(run, steps) ? List.of() : plannedRestarts(run, steps);
+        return run.steps() != steps.size()
+                        || isRepeated(run, steps)
+                        || changedDay(run, steps).isPresent()
+                ? List.of()
+                : plannedRestarts(run, steps);
     }
 
     /** Like {@link #restarts}, but also if later runs have taken up the work. They may have failed too. */
@@ -61,18 +64,6 @@ public final class ChainRunExplainer {
         }
         ChainRunRecords records = new ResumePreparer(verdicts).preview(new ChainRunRecords(run, List.copyOf(steps)));
         return plan(records).restart().stream().map(ChainStep::job).toList();
-    }
-
-    /**
-     * What today's conditions change in this caller's resume.
-     *
-     * @param records prepared, and with their results
-     */
-    public List<String> branchWarnings(ChainRunRecords records, Optional<JobName> from) {
-        return unstarted(records, plan(records, from)).stream()
-                .filter(each -> facts.isVisible(each.step().job()))
-                .map(each -> branchWarning(records.run(), each))
-                .toList();
     }
 
     /** The new parents that this caller's resume starts a step without. @param records prepared */
@@ -85,62 +76,39 @@ public final class ChainRunExplainer {
                 .toList();
     }
 
-    /** A step that a resume will not start. @param taken the branches that run instead */
-    private record Unstarted(ChainStep step, StepReason why, List<ChainStep> taken) {
-        boolean isDeadEnd() {
-            return taken.isEmpty() && why.code().equals(StepReason.WHEN);
-        }
+    /** Why a chain run that has ended cannot simply be continued (protocol P52). */
+    public Optional<ChangedDay> changedDay(ChainRun run, Collection<ChainStep> steps) {
+        return run.finishedAt().isPresent()
+                ? verdicts.changedDays(verdictsOf(run, steps).stream()).stream().findFirst()
+                : Optional.empty();
     }
 
-    private List<Unstarted> unstarted(ChainRunRecords records, ResumePlan plan) {
-        List<ChainStep> again =
-                Stream.concat(plan.restart().stream(), plan.reset().stream()).toList();
-        Map<JobName, ChainStep> kept = new HashMap<>();
-        records.steps().forEach(step -> kept.put(step.job(), step));
-        again.forEach(step -> kept.put(step.job(), step.become(StepState.WAITING, StepReason.NONE)));
-        BranchReviewer reviewer =
-                new BranchReviewer(records.run(), job -> Optional.ofNullable(kept.get(job)), jobs::of);
-        List<Unstarted> found = new ArrayList<>();
-        for (ChainStep step : again) {
-            Optional<StepReason> why = reviewer.whyNot(step);
-            List<ChainStep> taken = why.filter(reason -> reason.code().equals(StepReason.WHEN))
-                    .map(reason -> reviewer.takenInsteadOf(step, reason, kept.values()))
-                    .orElse(List.of());
-            if (why.isPresent() && (!taken.isEmpty() || plan.restart().contains(step))) {
-                boolean isLeftOut = taken.isEmpty() && why.get().code().equals(StepReason.WHEN);
-                Optional<StepReason> lost =
-                        isLeftOut ? reviewer.lostBranch(step.notNeeded(why.get(), 0)) : Optional.empty();
-                found.add(new Unstarted(step, lost.orElse(why.get()), taken));
-            }
-        }
-        return found;
+    public RerunAdvisor advisor() {
+        return advisor;
+    }
+
+    private List<Verdict> verdictsOf(ChainRun run, Collection<ChainStep> steps) {
+        return steps.stream()
+                .flatMap(step -> jobs.of(step).stream())
+                .map(job -> verdicts.of(job, run))
+                .toList();
     }
 
     /**
-     * Why this caller's resume is refused: after an edit it would start no branch, and the undone work would count as done, or it
-     * would skip an inserted job.
+     * Why this caller's resume is refused after an edit: the day has changed, or the resume would skip a job or leave out undone work.
      *
      * @param records prepared, and with their results
      */
     public Optional<String> droppedWork(ChainRunRecords records, Optional<JobName> from) {
+        ChainRun run = records.run();
         ResumePlan plan = plan(records, from);
-        // If the failed branch was deleted, nothing is left to restart, and the advice is needed all the same.
-        List<ChainStep> restarted = from.isEmpty() && plan.restart().isEmpty()
-                ? records.steps().stream()
-                        .filter(step -> !step.status().countsAsSuccess())
-                        .toList()
-                : plan.restart();
-        return adviceAgainst(records.run(), restarted)
-                .map(advice -> "The resume would leave out undone work: " + advice)
-                .or(() -> unstarted(records, plan).stream()
-                        .filter(each -> each.isDeadEnd() && each.step().status().countsAsSuccess())
-                        .findFirst()
-                        .map(each -> each.step().job() + " would not run again, and nor would another branch: "
-                                + describe(each.why()) + ". Resume from a job above it."))
-                .or(() -> from.isPresent() ? Optional.empty() : refusalForAddedJob(records, plan))
-                .or(() -> from.isEmpty() && plan.restart().isEmpty()
-                        ? adviceAfterDeletion(records.run(), restarted)
-                        : Optional.empty());
+        if (from.isPresent()) {
+            return advisor.insteadOfJudging(verdictsOf(run, plan.reset()), verdictsOf(run, plan.restart()))
+                    .map(advice -> "The resume would leave out work: " + advice);
+        }
+        return changedDay(run, records.steps())
+                .map(day -> "Its day has changed: " + advisor.describe(day))
+                .or(() -> refusalForAddedJob(records, plan));
     }
 
     private Optional<String> refusalForAddedJob(ChainRunRecords records, ResumePlan plan) {
@@ -152,11 +120,8 @@ public final class ChainRunExplainer {
 
     private Optional<String> refusalToStart(Job job, ChainStep step, ChainRun run, AddedJobRule added) {
         Verdict work = verdicts.of(job, run);
-        if (step.reason().code().equals(StepReason.ADDED) && added.mayBeRenamed(job)) {
-            return Optional.of("The resume would start " + step.job()
-                    + ", which may be a renamed step whose work is done; " + advisor.howToRepair(work, true));
-        }
-        return advisor.insteadOfSkippingParent(work, added.newParents(step), added.deletedAbove(step))
+
+        return advisor.insteadOfSkippingParent(work, added.newParents(step))
                 .map(advice -> "The resume would start " + step.job()
                         + " before a job that was added above it. To skip that job, resume with from (--from "
                         + step.job() + "); "
@@ -169,54 +134,14 @@ public final class ChainRunExplainer {
                                 + advice));
     }
 
-    /** A resume finds nothing to start if the failed step was renamed or removed. */
-    private Optional<String> adviceAfterDeletion(ChainRun run, List<ChainStep> undone) {
-        if (undone.stream().allMatch(step -> jobs.of(step).isPresent())) {
-            return Optional.empty();
-        }
-        return undone.stream()
-                .filter(step -> step.state() == StepState.NOT_REACHED && facts.isVisible(step.job()))
-                .flatMap(step -> jobs.of(step).stream()
-                        .flatMap(job -> advisor.howToRepairOverdue(verdicts.of(job, run)).stream()))
-                .findFirst()
-                .map(advice -> "The step at which it stopped was renamed or deleted; " + advice);
-    }
-
-    /** The same for marking this job as done. */
+    /** Why marking this job as done is refused: today's conditions would leave out undone work below it. */
     public Optional<String> droppedByMark(ChainRunRecords records, JobName job) {
-        return adviceAgainst(records.run(), ResumePlan.below(records, job, jobs))
-                .or(() -> records.step(job)
-                        .flatMap(step -> jobs.of(step)
-                                .flatMap(marked ->
-                                        advisor.insteadOfUsing(verdicts.of(marked, records.run()), step.status()))))
+        return advisor.insteadOfJudging(verdictsOf(records.run(), ResumePlan.below(records, job, jobs)), List.of())
                 .map(advice -> "The mark would leave out undone work: " + advice);
-    }
-
-    private Optional<String> adviceAgainst(ChainRun run, List<ChainStep> restarted) {
-        return advisor.insteadOf(restarted.stream()
-                .flatMap(step -> jobs.of(step).stream())
-                .map(job -> verdicts.of(job, run))
-                .toList());
     }
 
     private ResumePlan plan(ChainRunRecords records, Optional<JobName> from) {
         return from.isPresent() ? ResumePlan.of(records, from, jobs, facts.caller()) : plan(records);
-    }
-
-    private String branchWarning(ChainRun run, Unstarted unstarted) {
-        List<JobName> taken = unstarted.taken().stream().map(ChainStep::job).toList();
-        return unstarted.step().job()
-                + (unstarted.why().code().equals(StepReason.WHEN) ? " is left out" : " fails without a start")
-                + " in the chain run " + run.id()
-                + (taken.isEmpty() ? "" : ", which takes the branch of " + facts.names(taken) + " instead") + ": "
-                + describe(unstarted.why())
-                + (unstarted.isDeadEnd()
-                        ? "; it will not run, and will count as not needed unless you resume from a job above it"
-                        : "");
-    }
-
-    private String describe(StepReason why) {
-        return why.visibleTo(facts::isVisible).describe(facts.names(why.parents()));
     }
 
     /** The records with the later runs for the same instant. */

@@ -13,7 +13,6 @@ import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
-import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobName;
@@ -176,10 +175,7 @@ final class StepExplainer {
             return linked;
         }
         String command = "dkron chain resume " + run.id()
-                + own
-                        .filter(step -> Set.of(StepReason.MISSING_KEY, StepReason.NO_BRANCH)
-                                .contains(step.reason().code()))
-                        .stream()
+                + own.filter(step -> step.reason().code().equals(StepReason.MISSING_KEY)).stream()
                         .flatMap(step -> facts.visible(step.reason().parents()).stream())
                         .map(parent -> " --from " + parent)
                         .findFirst()
@@ -200,7 +196,8 @@ final class StepExplainer {
                 .or(() -> Optional.of(ChainStep.of(job, StepState.WAITING, StepReason.NONE))
                         .filter(any -> chain.run().finishedAt().isEmpty()));
         String when = " for "
-                + times.format(job, chain.run().at(), found.flatMap(ChainStep::unit).or(chain.run()::unit))
+                + times.format(
+                        job, chain.run().at(), found.flatMap(ChainStep::unit).or(chain.run()::unit))
                 + ": ";
         return found.filter(step -> step.run().isEmpty())
                 .flatMap(step -> switch (step.state()) {

@@ -11,6 +11,7 @@ import io.dkron.core.job.RecentGroup;
 import io.dkron.core.job.UndoneWorkDismissal.DaySummary;
 import io.dkron.core.queue.DropReason;
 import io.dkron.core.time.Nanos;
+import io.dkron.core.verdict.ChangedDay;
 import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictProvider;
 import io.dkron.core.verdict.VerdictReader;
@@ -61,8 +62,17 @@ public final class UndoneDayReader {
         for (Job job : pipeline) {
             List<Verdict> recent = verdicts.recordedSince(job, since, MAX_MISSED);
             recent.stream().filter(this::isIntended).forEach(verdict -> intended.add(key(verdict)));
+            // If the undone step itself is gone, the first job stands for it.
+            Set<Verdict> changed =
+                    verdicts
+                            .changedDays(recent.stream()
+                                    .filter(verdict -> verdict.state().isDone()))
+                            .stream()
+                            .map(ChangedDay::first)
+                            .collect(Collectors.toSet());
             List<Verdict> undone = recent.stream()
-                    .filter(verdict -> isUndone(job, verdict) && !intended.contains(key(verdict)))
+                    .filter(verdict ->
+                            changed.contains(verdict) || (isUndone(job, verdict) && !intended.contains(key(verdict))))
                     .toList();
             if (!undone.isEmpty()) {
                 found.put(job.name(), summarize(job, undone, pipeline.size() == 1));
@@ -105,7 +115,9 @@ public final class UndoneDayReader {
         }
         return new UndoneDays(
                 days,
-                undone.stream().map(Verdict::state).collect(Collectors.toSet()),
+                undone.stream()
+                        .map(verdict -> verdict.state().isDone() ? VerdictState.NOT_REACHED : verdict.state())
+                        .collect(Collectors.toSet()),
                 alone && undone.stream().allMatch(verdict -> isAlreadyListed(job, verdict)));
     }
 

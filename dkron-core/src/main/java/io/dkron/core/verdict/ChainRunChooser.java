@@ -82,7 +82,7 @@ final class ChainRunChooser {
         return fitting.computeIfAbsent(chain.run().id(), any -> fitsPipeline(chain));
     }
 
-    /** Whether its jobs still follow the same parents, and have no further followers. An open one is never replaced. */
+    /** Whether its jobs still exist, follow the same parents, and have no further followers. An open one is never replaced. */
     private boolean fitsPipeline(ChainRunSteps chain) {
         return chain.run().finishedAt().isEmpty()
                 || (chain.run().steps() == chain.steps().size()
@@ -98,7 +98,7 @@ final class ChainRunChooser {
                                                         .keySet()
                                                         .containsAll(source.dependents()
                                                                 .apply(job.name())))
-                                        .orElse(true)));
+                                        .orElse(false)));
     }
 
     /** Whether a backfill would give the first job's unit the same name, date, parameters, periods and rounds, and reach its joins. */

@@ -4,6 +4,7 @@ import io.dkron.core.chain.InstantAxis;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
+import io.dkron.core.outcome.DayRecord;
 import io.dkron.core.outcome.OutcomeEntry;
 import io.dkron.core.outcome.OutcomeRecord;
 import io.dkron.core.outcome.ScheduleChange;
@@ -75,6 +76,8 @@ final class JobOutcomes {
     /** Oldest first. */
     final List<ScheduleChange> changes = new ArrayList<>();
 
+    /** By the name of the unit. */
+    final Map<String, DayRecord> days = new HashMap<>();
     /** What was converted from the records of older versions, and is not stored so. */
     final List<OutcomeEntry> converted = new ArrayList<>();
 

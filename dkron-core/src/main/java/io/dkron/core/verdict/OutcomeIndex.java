@@ -13,6 +13,7 @@ import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.outcome.DayRecord;
 import io.dkron.core.outcome.OutcomeEntry;
 import io.dkron.core.outcome.OutcomeMarker;
 import io.dkron.core.outcome.OutcomeRecord;
@@ -102,6 +103,7 @@ final class OutcomeIndex {
         for (OutcomeEntry entry : source.archive().outcomes(job)) {
             switch (entry) {
                 case OutcomeRecord record -> records.put(record.key(), record);
+                case DayRecord day -> own.days.put(day.unit().name(), day);
                 case ScheduleChange change -> own.changes.add(change);
                 case OutcomeEntry.Horizon horizon -> own.horizon = horizon.through();
             }
@@ -238,7 +240,8 @@ final class OutcomeIndex {
                 ? own.find(unit).filter(same -> !own.excludes(same.unit(), of(parent), unit))
                 : beforeJoining(own, unit)
                         .or(() -> own.spanning(
-                                inPeriod(own, parent, unit), own.followsFirstJobs && !namer.hasOwnZone(parent, own.axis.roots())));
+                                inPeriod(own, parent, unit),
+                                own.followsFirstJobs && !namer.hasOwnZone(parent, own.axis.roots())));
         return period.map(JobOutcomes.UnitRecords::unit)
                 .orElseGet(() -> own.recorded(
                         UnitNamer.inherits(own.job)

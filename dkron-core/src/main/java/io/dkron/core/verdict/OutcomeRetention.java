@@ -86,6 +86,23 @@ final class OutcomeRetention {
             changes.put(job, new OutcomeEntry.Horizon(job.name(), horizon));
         }
         deleteOldEdits();
+        deleteDoneDays();
+    }
+
+    /** The leader deletes the record of a day only if a chain run of this job completes it. Other runs can do so too. */
+    void deleteDoneDays() {
+        own.days.values().stream().filter(day -> !isUndone(day.unit())).forEach(this::delete);
+    }
+
+    private boolean isUndone(WorkUnit unit) {
+        return hasChanged(unit)
+                || verdicts.withAllBelow(job, unit)
+                        .anyMatch(step -> step.isUndone() || step.state().isUnderWay());
+    }
+
+    private boolean hasChanged(WorkUnit unit) {
+        return own.days.containsKey(unit.name())
+                && verdicts.changedDays().of(verdicts.of(job, unit)).findAny().isPresent();
     }
 
     private List<Candidate> newestFirst() {
@@ -109,6 +126,7 @@ final class OutcomeRetention {
     /** The repair of a job below needs this one's result and parameters. And a miss that is not made up would count again. */
     private boolean isDone(WorkUnit unit) {
         return verdicts.of(job, unit).state().isDone()
+                && !hasChanged(unit)
                 && verdicts.missOf(job, unit).filter(miss -> !miss.madeUp()).isEmpty()
                 && below.stream()
                         .map(each -> verdicts.below(each, job, unit))
@@ -165,6 +183,7 @@ final class OutcomeRetention {
                         follower, run.become(run.state(), StepReason.OUTDATED).storable());
             }
         }
+        Optional.ofNullable(own.days.get(candidate.records().unit().name())).ifPresent(this::delete);
         for (OutcomeRecord record : candidate.stored()) {
             horizon = Math.max(
                     horizon, Math.max(record.version(), Nanos.of(record.stamp().at())));

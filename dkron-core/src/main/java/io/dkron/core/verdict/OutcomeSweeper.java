@@ -3,6 +3,7 @@ package io.dkron.core.verdict;
 import io.dkron.core.engine.OutcomeRepository;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.outcome.DayRecord;
 import io.dkron.core.outcome.OutcomeEntry;
 import io.dkron.core.store.Entry;
 import java.util.ArrayList;
@@ -84,6 +85,8 @@ final class OutcomeSweeper {
         bytesByJob.add(Math.min(bytes, share));
         if (bytes > share || OutcomeRetention.isDue(job.get(), sizes.size())) {
             new OutcomeRetention(source.verdicts().get(), job.get(), sizes, changes).apply(share);
+        } else if (sizes.keySet().stream().anyMatch(DayRecord::isKey)) {
+            new OutcomeRetention(source.verdicts().get(), job.get(), sizes, changes).deleteDoneDays();
         }
     }
 

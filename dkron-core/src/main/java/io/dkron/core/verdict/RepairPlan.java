@@ -14,12 +14,18 @@ import java.util.stream.Stream;
 /**
  * What a repair starts, and what it leaves although that is not done.
  *
- * @param resumes oldest instant first
+ * @param resumes in the order in which they are to start
  * @param follows the verdicts whose jobs run after these starts, even if they have succeeded before
  * @param conditional those of {@code follows} that a {@code when} may leave out, or that are at or below a join that may not start
+ * @param changed the days that it leaves until a person chooses where they start
  */
 public record RepairPlan(
-        List<Resume> resumes, List<Range> backfills, List<Verdict> follows, Set<Verdict> conditional, List<Left> left) {
+        List<Resume> resumes,
+        List<Range> backfills,
+        List<Verdict> follows,
+        Set<Verdict> conditional,
+        List<Left> left,
+        List<ChangedDay> changed) {
     /** The jobs that its resumes and backfills start. */
     public List<JobName> startedJobs() {
         return starts().map(Verdict::job).distinct().toList();

@@ -7,8 +7,11 @@ import io.dkron.core.chain.StepReason;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +23,6 @@ import java.util.stream.Stream;
 /** Plans the repair of a pipeline's instants: it starts the topmost jobs whose work is missing, and the others follow. For one use. */
 public final class RepairPlanner {
     private static final String BLOCKED = "a job above it is disabled or not done, and is not repaired";
-    private static final String REPLACED =
-            "a new job above it may be a renamed one whose work is done; to run that job too,"
-                    + " repair only this instant and include added steps";
     private static final String NO_ROUND =
             "the order of a join's parents is not known yet; run them for one round with at, the earliest first,"
                     + " or set a join_period to pair them by date, and repair again";
@@ -32,9 +32,8 @@ public final class RepairPlanner {
     private final Caller caller;
     private final Set<VerdictState> included;
     private final Predicate<Job> suspended;
-    private final OverlapScopeRule.Decision scopes;
+    private final Set<JobName> start;
     private final RepairStartPlanner starts;
-    private final PipelineEditRule edits;
     private final RerunAdvisor advisor;
 
     /**
@@ -48,69 +47,48 @@ public final class RepairPlanner {
     /** The successes that the repair outdates and cannot repeat. */
     private final Set<Verdict> outdatedSuccesses = new HashSet<>();
 
+    private final Map<ChangedDay, List<Verdict>> chosen = new HashMap<>();
     private final List<Verdict> follows = new ArrayList<>();
     private final Set<Verdict> conditional = new HashSet<>();
     private final List<RepairPlan.Left> left = new ArrayList<>();
 
-    /** @param included those of {@code UNKNOWN} and {@code CANCELLED} that the caller wants run too, and {@code NOT_NEEDED} for added jobs */
-    public RepairPlanner(VerdictReader verdicts, Caller caller, Set<VerdictState> included, Predicate<Job> suspended) {
-        this(
-                verdicts,
-                new PipelineEditRule(verdicts),
-                caller,
-                included,
-                suspended,
-                OverlapScopeRule.Decision.NONE,
-                new HashSet<>());
+    /**
+     * @param included those of {@code UNKNOWN} and {@code CANCELLED} that the caller wants run too, and {@code NOT_NEEDED} for added jobs
+     * @param start the jobs from which the caller wants the changed days to run
+     */
+    public RepairPlanner(
+            VerdictReader verdicts,
+            Caller caller,
+            Set<VerdictState> included,
+            Set<JobName> start,
+            Predicate<Job> suspended) {
+        this(verdicts, caller, included, start, suspended, new HashSet<>());
     }
 
     private RepairPlanner(
             VerdictReader verdicts,
-            PipelineEditRule edits,
             Caller caller,
             Set<VerdictState> included,
+            Set<JobName> start,
             Predicate<Job> suspended,
-            OverlapScopeRule.Decision scopes,
             Set<Verdict> required) {
-        this.required = required;
-        advisor = new RerunAdvisor(verdicts, edits, caller);
-        starts = new RepairStartPlanner(verdicts, edits, advisor, this::isWanted, reached);
-        this.edits = edits;
-        this.scopes = scopes;
         this.verdicts = verdicts;
         this.caller = caller;
         this.included = included;
+        this.start = start;
         this.suspended = suspended;
+        this.required = required;
+        advisor = new RerunAdvisor(verdicts, caller);
+        starts = new RepairStartPlanner(verdicts, advisor, this::isWanted, reached);
     }
 
     /** @param selected the units to repair, in order, for each job after those of its parents */
     public RepairPlan plan(Map<Job, List<WorkUnit>> selected) {
-        RepairPlan plan = draft(selected, OverlapScopeRule.Decision.NONE);
-        OverlapScopeRule.Decision decision = new OverlapScopeRule(
-                        verdicts,
-                        caller,
-                        plan,
-                        first -> canRestart(first, selected),
-                        job -> whySkipped(job).isPresent())
-                .decide();
-        return decision.equals(OverlapScopeRule.Decision.NONE) ? plan : draft(selected, decision);
-    }
-
-    private boolean canRestart(Verdict first, Map<Job, List<WorkUnit>> selected) {
-        return first.state() == VerdictState.SUCCESS
-                && selected.entrySet().stream()
-                        .anyMatch(each -> each.getKey().name().equals(first.job())
-                                && each.getValue().contains(first.unit())
-                                && whyNotStartable(each.getKey()).isEmpty());
-    }
-
-    /** A draft can find that jobs further up have to run, so it is repeated until it finds no more. */
-    private RepairPlan draft(Map<Job, List<WorkUnit>> selected, OverlapScopeRule.Decision decision) {
         RepairPlan plan;
         int known;
-        do {
+        do { // a draft can find that jobs further up have to run
             known = required.size();
-            plan = new RepairPlanner(verdicts, edits, caller, included, suspended, decision, required).draft(selected);
+            plan = new RepairPlanner(verdicts, caller, included, start, suspended, required).draft(selected);
         } while (required.size() > known);
         return plan;
     }
@@ -128,7 +106,12 @@ public final class RepairPlanner {
                 .filter(verdict -> verdict.state() == VerdictState.SUCCESS && !reached.contains(verdict))
                 .filter(verdict -> verdicts.formerParents(verdict).anyMatch(reached::contains))
                 .forEach(required::add));
-        return new RepairPlan(starts.resumes(), starts.backfills(), follows, conditional, left);
+        Stream<Verdict> all = selected.entrySet().stream()
+                .flatMap(each -> each.getValue().stream().map(unit -> verdicts.of(each.getKey(), unit)));
+        List<ChangedDay> changed = verdicts.changedDays(all).stream()
+                .filter(day -> chosenSteps(day).isEmpty())
+                .toList();
+        return new RepairPlan(starts.resumes(), starts.backfills(), follows, conditional, left, changed);
     }
 
     private boolean isWanted(Verdict verdict) {
@@ -136,7 +119,40 @@ public final class RepairPlanner {
                 || required.contains(verdict)
                 || (included.contains(verdict.state())
                         && (verdict.isAdded() || !verdict.state().isDone()))
-                || scopes.restarted().contains(verdict);
+                || (start.contains(verdict.job())
+                        && verdicts.changedDays()
+                                .of(verdict)
+                                .anyMatch(day -> chosenSteps(day).contains(verdict)));
+    }
+
+    /** The steps from which the caller wants this day to run. Empty if today's conditions would then still drop undone work. */
+    private List<Verdict> chosenSteps(ChangedDay day) {
+        return chosen.computeIfAbsent(day, any -> {
+            List<Verdict> steps = verdicts.changedDays().stepsOf(day.first());
+            List<Verdict> named =
+                    steps.stream().filter(step -> start.contains(step.job())).toList();
+            return new LeftOutRule(verdicts).bypassedFork(steps.stream(), named).isEmpty() ? named : List.of();
+        });
+    }
+
+    private boolean awaitsChoice(Verdict verdict) {
+        return verdicts.changedDays()
+                .of(verdict)
+                .anyMatch(day -> chosenSteps(day).isEmpty());
+    }
+
+    /** Why the work cannot start on a changed day: no step is chosen, or a chosen one above it does not run. */
+    private Optional<String> whyChanged(Verdict verdict) {
+        return verdicts.changedDays()
+                .of(verdict)
+                .flatMap(day -> {
+                    if (chosenSteps(day).isEmpty()) {
+                        return Stream.of("the day has changed: " + day.cause().description());
+                    }
+                    Set<Verdict> above = Lineage.reachable(verdicts.above(verdict), verdicts::above);
+                    return chosenSteps(day).stream().filter(above::contains).map(any -> BLOCKED);
+                })
+                .findFirst();
     }
 
     private void add(Job job, Verdict verdict) {
@@ -159,7 +175,7 @@ public final class RepairPlanner {
                 parents.all().anyMatch(reached::contains) && (!isSuccess || parents.restartsJobOnSuccess());
         if ((isWanted(verdict) || (isFollowing && !verdict.isAdded() && !verdict.isUntaken()))
                 && whySkipped(job).isEmpty()
-                && !wouldRepeatParent(verdict, parents)) {
+                && (isFollowing || !awaitsChoice(verdict))) {
             require(parents);
         }
         boolean lacksParent = (isFollowing && parents.staysBrokenWithout(reached, this::mayHaveSucceeded))
@@ -233,14 +249,8 @@ public final class RepairPlanner {
                         || !verdicts.jobOf(unknown).state().anchor().isAfter(unknown.at()));
     }
 
-    private boolean wouldRepeatParent(Verdict verdict, ParentVerdicts parents) {
-        return !included.contains(VerdictState.NOT_NEEDED) && edits.hasReplacedParent(verdict, parents);
-    }
-
     private String whyBlocked(Verdict verdict, ParentVerdicts parents) {
-        if (wouldRepeatParent(verdict, parents)) {
-            return REPLACED;
-        } else if (verdict.reason().equals(StepReason.INDEPENDENT_PARENT)
+        if (verdict.reason().equals(StepReason.INDEPENDENT_PARENT)
                 && parents.fulfilment() == ParentVerdicts.Fulfilment.NOT_NEEDED) {
             return NO_ROUND;
         }
@@ -264,9 +274,9 @@ public final class RepairPlanner {
                             ? "it was cancelled, and runs only if you include cancelled instants"
                             : "it may have run already, and runs only if you include unknown instants");
         }
-        Optional<PipelineEditRule.CutOff> cutOff = edits.cutOff(verdict);
-        if (cutOff.isPresent() && !parents.hasStale()) {
-            return Optional.of(advisor.describe(cutOff.get()));
+        Optional<String> changed = whyChanged(verdict);
+        if (changed.isPresent()) {
+            return changed;
         } else if (isBlocked(job, verdict, parents)) {
             return Optional.of(whyBlocked(verdict, parents));
         } else if (parentsDiffer(job, verdict, parents)) {
@@ -275,8 +285,6 @@ public final class RepairPlanner {
         }
         return whyKeyIsMissing(verdict, parents)
                 .or(() -> whyNotStartable(job))
-                .or(() -> Optional.ofNullable(scopes.withheld().get(verdict)))
-                .or(() -> starts.whyWorkIsDropped(List.of(verdict)))
                 .or(() -> starts.start(job, verdict, parents));
     }
 

@@ -5,6 +5,7 @@ import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ResumePlan;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +23,6 @@ final class RepairStartPlanner {
 
     private final VerdictReader verdicts;
     private final ChainRunChooser chains;
-    private final PipelineEditRule edits;
     private final RerunAdvisor advisor;
     private final Predicate<Verdict> isWanted;
     private final Set<Verdict> reached;
@@ -31,34 +31,37 @@ final class RepairStartPlanner {
 
     /** @param reached all the work that the repair runs, which the caller goes on adding to */
     RepairStartPlanner(
-            VerdictReader verdicts,
-            PipelineEditRule edits,
-            RerunAdvisor advisor,
-            Predicate<Verdict> isWanted,
-            Set<Verdict> reached) {
+            VerdictReader verdicts, RerunAdvisor advisor, Predicate<Verdict> isWanted, Set<Verdict> reached) {
+
         this.verdicts = verdicts;
         chains = new ChainRunChooser(verdicts);
-        this.edits = edits;
+
         this.advisor = advisor;
         this.isWanted = isWanted;
         this.reached = reached;
     }
 
-    /** Oldest first. */
+    /** Oldest first, except that one which reads shared files goes before those that would overwrite them. */
     List<RepairPlan.Resume> resumes() {
         return resumes.values().stream()
-                .sorted(Comparator.comparing(resume -> resume.verdicts().get(0).at()))
+                .sorted(Comparator.comparing(this::mayOverwriteFiles)
+                        .thenComparing(resume -> resume.verdicts().get(0).at()))
                 .toList();
+    }
+
+    private boolean mayOverwriteFiles(RepairPlan.Resume resume) {
+        JobName root = resume.chain().run().root();
+        return resume.jobs().contains(root)
+                && verdicts.source()
+                        .graph()
+                        .jobs()
+                        .apply(root)
+                        .filter(job -> job.definition().isSet(JobFields.OVERLAP_SCOPE))
+                        .isPresent();
     }
 
     List<RepairPlan.Range> backfills() {
         return List.copyOf(backfills.values());
-    }
-
-    /** It gives the same command as for that work itself, since following two would repeat jobs. */
-    Optional<String> whyWorkIsDropped(List<Verdict> restarted) {
-        return edits.droppedBy(restarted)
-                .map(cut -> "starting it would leave out other undone work: " + advisor.describe(cut));
     }
 
     /** Returns why it cannot be started. */
@@ -93,10 +96,7 @@ final class RepairStartPlanner {
         if (lacking.isPresent()) {
             return Optional.of(advisor.whereToBegin(lacking.get(), "is not kept"));
         }
-        Optional<String> dropping = planned.isPresent() ? Optional.empty() : whyWorkIsDropped(undoneIn(chain.get()));
-        if (dropping.isPresent()) {
-            return dropping;
-        } else if (kept.isPresent()) {
+        if (kept.isPresent()) {
             return resume(kept.get(), verdict);
         }
         add(chain.get(), true, verdict);
@@ -134,15 +134,6 @@ final class RepairStartPlanner {
         resumes.computeIfAbsent(chain.run().id(), id -> new RepairPlan.Resume(chain, isNew, new ArrayList<>(), reached))
                 .verdicts()
                 .add(verdict);
-    }
-
-    /** A resume may start any of them, not only the job that it is made for. */
-    private List<Verdict> undoneIn(ChainRunSteps chain) {
-        return chain.steps().values().stream()
-                .flatMap(step -> verdicts.source().graph().jobs().apply(step.job()).stream())
-                .map(job -> verdicts.of(job, chain.run()))
-                .filter(verdict -> !verdict.state().isDone())
-                .toList();
     }
 
     /** A resume starts all steps that did not succeed, unless a later run has. */

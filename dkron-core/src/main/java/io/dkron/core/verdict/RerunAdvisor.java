@@ -2,7 +2,6 @@ package io.dkron.core.verdict;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
-import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
@@ -15,33 +14,38 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Tells a caller which job has to run again if a stored result is of no use. It names only jobs that the caller may see. */
 public final class RerunAdvisor {
     private static final String TO_REPAIR = "to run all that is missing: ";
 
     private final VerdictReader verdicts;
-    private final PipelineEditRule edits;
     private final Caller caller;
 
     public RerunAdvisor(VerdictReader verdicts, Caller caller) {
-        this(verdicts, new PipelineEditRule(verdicts), caller);
-    }
-
-    RerunAdvisor(VerdictReader verdicts, PipelineEditRule edits, Caller caller) {
         this.verdicts = verdicts;
-        this.edits = edits;
+
         this.caller = caller;
     }
 
-    /** What to do instead of restarting this work; empty unless an edit would then drop undone work (protocol P52). */
-    public Optional<String> insteadOf(List<Verdict> restarted) {
-        return edits.droppedBy(restarted).map(this::describe);
+    /**
+     * What to do instead of judging these steps again; empty unless today's conditions would drop undone work (protocol P52).
+     *
+     * @param chosen those of them that a person wants to run
+     */
+    public Optional<String> insteadOfJudging(List<Verdict> steps, List<Verdict> chosen) {
+        return new LeftOutRule(verdicts)
+                .bypassedFork(steps.stream(), chosen)
+                .map(fork -> fork.isParameter()
+                        ? howToChangeParameters(fork.step())
+                        : whereToBegin(fork.step(), "does not meet today's conditions"));
     }
 
-    /** The same for the result of a failed run that is to count as done. */
-    public Optional<String> insteadOfUsing(Verdict failed, ParentEnd end) {
-        return edits.droppedByResultOf(failed, end).map(this::describe);
+    private String howToChangeParameters(Verdict work) {
+        return "its stored parameters do not meet today's conditions; "
+                + (work.unit().hasDefaults() ? "" : "a new run counts as other work, so dismiss this afterwards; ")
+                + howToRerun(work);
     }
 
     /**
@@ -49,21 +53,18 @@ public final class RerunAdvisor {
      * without that parent's result.
      *
      * @param newParents those that its step was not started with
-     * @param renamed how many of the added jobs above it may be renamed ones, whose work is done
      */
-    public Optional<String> insteadOfSkippingParent(Verdict work, List<JobName> newParents, int renamed) {
-        if (renamed == 0 && !newParents.isEmpty() && verdicts.joinEdits().isCutOff(work)) {
+    public Optional<String> insteadOfSkippingParent(Verdict work, List<JobName> newParents) {
+        if (!newParents.isEmpty() && verdicts.joinEdits().isCutOff(work)) {
             return Optional.of(
                     "a repair cannot run it yet: " + verdicts.joinEdits().advice(work));
         }
         ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());
-        List<Verdict> added = parents.added()
-                .filter(parent -> newParents.contains(parent.job()))
-                .toList();
-        boolean hasUndone = parents.fulfilment() == ParentVerdicts.Fulfilment.BROKEN
-                && parents.all().anyMatch(parent -> parent.state().needsRepair() && newParents.contains(parent.job()));
-        return hasUndone || edits.withAddedAbove(added).size() > renamed
-                ? Optional.of(howToRepair(work, edits.hasReplacedParent(work, parents)))
+        Stream<Verdict> undone = parents.all()
+                .filter(parent ->
+                        parent.state().needsRepair() && parents.fulfilment() == ParentVerdicts.Fulfilment.BROKEN);
+        return Stream.concat(undone, parents.added()).anyMatch(parent -> newParents.contains(parent.job()))
+                ? Optional.of(howToRepair(work))
                 : Optional.empty();
     }
 
@@ -94,7 +95,7 @@ public final class RerunAdvisor {
         }
         if (undone.stream().noneMatch(last -> last.state() == VerdictState.UNKNOWN)
                 || !work.unit().variant().isEmpty()) {
-            return Optional.of(howToRepair(work, false));
+            return Optional.of(howToRepair(work));
         }
         SortedSet<Instant> times = undoneTimes(work);
         undone.stream().filter(this::isReadable).forEach(last -> times.add(last.at()));
@@ -108,37 +109,20 @@ public final class RerunAdvisor {
         }
         ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());
         return parents.fulfilment() == ParentVerdicts.Fulfilment.BROKEN || parents.hasStale()
-                ? Optional.of(howToRepair(work, false))
-                : Optional.empty();
-    }
-
-    /** How to do this work; empty unless it is undone although no parent stands in its way. */
-    public Optional<String> howToRepairOverdue(Verdict work) {
-        ParentVerdicts parents = verdicts.parentsOf(verdicts.jobOf(work), work.unit());
-        List<Verdict> added = List.copyOf(edits.withAddedAbove(parents.added().toList()));
-        return work.state().needsRepair() && parents.fulfilment() == ParentVerdicts.Fulfilment.MET
-                ? insteadOf(added).or(() -> Optional.of(howToRepair(work, edits.hasReplacedParent(work, parents))))
+                ? Optional.of(howToRepair(work))
                 : Optional.empty();
     }
 
     /**
      * It names the work's own job, since a hidden job can part that from the first one. The range covers the undone work above, which
      * may be due at other times.
-     *
-     * @param includeAdded whether the repair is also to run a job that may be a renamed one
      */
-    public String howToRepair(Verdict work, boolean includeAdded) {
+    private String howToRepair(Verdict work) {
         if (!work.unit().variant().isEmpty()) {
             return howToRerun(work);
         }
         SortedSet<Instant> times = undoneTimes(work);
-        String undone = repairCommand(work.job(), times.first(), times.last());
-        if (!includeAdded) {
-            return TO_REPAIR + undone;
-        }
-        // With the whole range, it would also run the added jobs for the instants in between that are done.
-        String added = repairCommand(work.job(), work.at(), work.at()) + " --include added";
-        return TO_REPAIR + (times.size() == 1 ? added : undone + ", and then " + added);
+        return TO_REPAIR + repairCommand(work.job(), times.first(), times.last());
     }
 
     private SortedSet<Instant> undoneTimes(Verdict work) {
@@ -156,21 +140,35 @@ public final class RerunAdvisor {
         return "dkron chain repair " + job + " --from " + from + " --to " + to;
     }
 
-    String describe(PipelineEditRule.CutOff cut) {
-        boolean isFixed = edits.followsReopenedBranch(cut.work());
-        String dismissal =
-                cut.work().unit().hasDefaults() ? "" : "a new run counts as other work, so dismiss this afterwards; ";
-        return edits.restartPoint(cut)
-                .map(point -> whereToBegin(point, fault(isFixed, "that job")))
-                .orElseGet(() ->
-                        "the stored input " + fault(isFixed, "the input") + "; " + dismissal + howToRerun(cut.work()));
+    /** The jobs from which the caller can start the day; empty if it may not see all of them. */
+    public List<JobName> startOf(ChangedDay day) {
+        return day.start().stream().allMatch(this::isReadable)
+                ? day.start().stream().map(Verdict::job).toList()
+                : List.of();
     }
 
-    /** @param source what gave the value that takes no branch */
-    private static String fault(boolean isFixed, String source) {
-        return isFixed
-                ? "left out a branch before the pipeline was edited"
-                : "takes no branch since the pipeline was edited; fix " + source + " or the conditions first";
+    /** What has changed, and what to do about it. */
+    public String describe(ChangedDay day) {
+        return day.cause().description() + "; " + howToStart(day);
+    }
+
+    private String howToStart(ChangedDay day) {
+        if (day.start().isEmpty()) {
+            return day.cause() == ChangedDay.Cause.LEFT_OUT
+                    ? howToChangeParameters(day.first())
+                    : "no step is left to do its work, so dismiss the day, or repair it with --start and a step of your choice";
+        } else if (startOf(day).isEmpty()) {
+            return "it has to start from a job that you may not read";
+        }
+        Verdict top = day.start().getFirst();
+        if (!UnitFinder.isListed(top.unit())) { // a repair does not select such work
+            return howToRerun(top);
+        }
+        SortedSet<Instant> times = new TreeSet<>();
+        day.start().forEach(step -> times.addAll(undoneTimes(step)));
+        String names = startOf(day).stream().map(JobName::value).collect(Collectors.joining(","));
+        return "to run it from " + names + " by today's definitions: "
+                + repairCommand(top.job(), times.first(), times.last()) + " --start " + names;
     }
 
     String whereToBegin(Verdict parent, String fault) {
@@ -199,7 +197,7 @@ public final class RerunAdvisor {
 
     /** Without the values, since the stored ones may be outdated, and the defaults would do other work. */
     private String parameters(Job root, Verdict work) {
-        Map<String, String> stored = work.unit().hasDefaults() ? Map.of() : edits.storedParams(work);
+        Map<String, String> stored = work.unit().hasDefaults() ? Map.of() : verdicts.storedParams(work);
         return root.definition().get(JobFields.PARAMS).stream()
                 .filter(parameter -> stored.containsKey(parameter.name())
                         && !parameter.defaultValue().equals(Optional.of(stored.get(parameter.name()))))

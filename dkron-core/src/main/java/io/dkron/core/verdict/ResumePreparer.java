@@ -10,6 +10,7 @@ import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.Need;
@@ -50,7 +51,7 @@ public record ResumePreparer(VerdictReader verdicts) {
     }
 
     public ChainRunRecords prepare(ChainRunRecords chain) {
-        return chain.run().finishedAt().isEmpty() ? chain : guarded(preview(chain));
+        return chain.run().finishedAt().isEmpty() ? chain : relyingOnFiles(preview(chain));
     }
 
     /** The steps alone, which is enough to tell what a resume would start. */
@@ -58,16 +59,20 @@ public record ResumePreparer(VerdictReader verdicts) {
         return prepare(chain, Set.of(), any -> false);
     }
 
-    private ChainRunRecords guarded(ChainRunRecords chain) {
-        List<Job> jobs =
-                chain.steps().stream().flatMap(step -> jobOf(step).stream()).toList();
-        return new ChainRunRecords(
-                new BranchGuardBuilder(verdicts).forResume(chain.run(), jobs),
-                chain.steps(),
-                chain.updated(),
-                chain.seen(),
-                chain.readAt(),
-                chain.repair());
+    /** A resume can wait in the queue, and must not start once a later run of a first job with a scope has overwritten its files. */
+    private ChainRunRecords relyingOnFiles(ChainRunRecords chain) {
+        return chain.step(chain.run().root())
+                .filter(first -> first.status().countsAsSuccess())
+                .flatMap(this::jobOf)
+                .filter(root -> root.definition().isSet(JobFields.OVERLAP_SCOPE))
+                .map(root -> new ChainRunRecords(
+                        chain.run().relyingOnFiles(root.state().lastNumber()),
+                        chain.steps(),
+                        chain.updated(),
+                        chain.seen(),
+                        chain.readAt(),
+                        chain.repair()))
+                .orElse(chain);
     }
 
     /**
@@ -76,7 +81,7 @@ public record ResumePreparer(VerdictReader verdicts) {
      * @return or why it cannot be marked
      */
     public Validated<ChainRunRecords> prepareMark(ChainRunRecords stored, JobName job) {
-        ChainRunRecords chain = prepare(stored);
+        ChainRunRecords chain = stored.run().finishedAt().isEmpty() ? stored : preview(stored);
         Optional<ChainStep> step = chain.step(job).filter(own -> own.state() == StepState.FAILED);
         Optional<Verdict> verdict = step.flatMap(own -> verdictOf(own, chain.run()));
         Optional<OutcomeRecord> later = verdict.flatMap(its -> its.run()
@@ -119,19 +124,12 @@ public record ResumePreparer(VerdictReader verdicts) {
                 ? new ChainRunRecords(run, List.copyOf(resume.chain().steps().values()))
                 : stored.apply(run);
         Set<JobName> own = Lineage.reachable(resume.jobs(), verdicts.source().dependents());
-        ChainRunRecords prepared = guarded(prepare(
+        ChainRunRecords prepared = relyingOnFiles(prepare(
                 records,
                 resume.jobs(),
                 work -> !own.contains(work.job()) && resume.planned().contains(work)));
-        Optional<Job> scoped = verdicts.source()
-                .graph()
-                .jobs()
-                .apply(run.root())
-                .filter(root ->
-                        OverlapScopeRule.sharesFiles(root) && !resume.jobs().contains(root.name()));
         return new ChainRunRecords(
-                scoped.map(root -> prepared.run().relyingOnFiles(root.state().lastNumber()))
-                        .orElse(prepared.run()),
+                prepared.run(),
                 prepared.steps(),
                 resume.isNew() ? resume.chain().steps().keySet() : prepared.updated(),
                 prepared.seen(),

@@ -1,6 +1,5 @@
 package io.dkron.core.verdict;
 
-import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -147,7 +146,10 @@ final class UnitFinder {
                             .axis
                             .alignerOf(ancestor.name())
                             .timesOf(unit.span().get()));
-            return inSpan(theirs, aligned, index.of(job).followsFirstJobs && !index.namer.hasOwnZone(ancestor, theirs.axis.roots()));
+            return inSpan(
+                    theirs,
+                    aligned,
+                    index.of(job).followsFirstJobs && !index.namer.hasOwnZone(ancestor, theirs.axis.roots()));
         } else if (same.isPresent()) {
             return List.of(same.get());
         } else if (theirs.axis.names().equals(index.of(job).axis.names())) {

@@ -35,12 +35,13 @@ public record Verdict(
     /** It succeeded, but it is no longer known whether that was after the last run of a parent. */
     public static final String PARENT_EXPIRED = "parent-expired";
 
+    /** It waits in the queue, or for a backfill. */
+    static final String QUEUED = "queued";
     /** What is under way starts no followers. */
     public static final String ALONE = "alone";
 
     /** The reasons of a failure without a run. */
-    static final Set<String> FAILED_UNSTARTED =
-            Set.of(StepReason.MISSING_KEY, StepReason.NO_BRANCH, StepReason.CHAIN_TIMEOUT);
+    static final Set<String> FAILED_UNSTARTED = Set.of(StepReason.MISSING_KEY, StepReason.CHAIN_TIMEOUT);
 
     public Verdict {
         runs = List.copyOf(runs);
@@ -89,6 +90,14 @@ public record Verdict(
                 .map(OutcomeRecord::group)
                 .distinct()
                 .toList();
+    }
+
+    /** Whether its work is known to have been begun or due, and has not succeeded. */
+    public boolean isUndone() {
+        return state.needsRepair()
+                || state == VerdictState.CANCELLED
+                || (state == VerdictState.UNKNOWN
+                        && run().filter(run -> !run.end().countsAsSuccess()).isPresent());
     }
 
     /** Whether it is unknown only for want of records. */

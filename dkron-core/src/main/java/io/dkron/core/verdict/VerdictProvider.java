@@ -102,10 +102,13 @@ public final class VerdictProvider {
         VerdictState own = verdicts.of(job, unit).state();
         return own.isUnderWay()
                 || (own == VerdictState.SUCCESS
-                        && (!chain
-                                || verdicts.withAllBelow(job, unit)
-                                        .allMatch(below -> below.state().isDone()
-                                                || below.state().isUnderWay())));
+                        && (!chain || areFollowersDone(job, unit, state -> state.isDone() || state.isUnderWay())));
+    }
+
+    /** A follower that was removed can have left work undone too. */
+    private boolean areFollowersDone(Job job, WorkUnit unit, Predicate<VerdictState> isDone) {
+        return verdicts.withAllBelow(job, unit).map(Verdict::state).allMatch(isDone)
+                && !verdicts.changedDays().hasLostUndoneStep(job, unit);
     }
 
     private static boolean isNewerThan(Verdict verdict, Instant time) {
@@ -122,9 +125,7 @@ public final class VerdictProvider {
         return at -> {
             WorkUnit unit = verdicts.index().namer.ofBackfill(job, backfill, plan, at);
             return verdicts.of(job, unit).state() == VerdictState.SUCCESS
-                    && (!backfill.request().chain()
-                            || verdicts.withAllBelow(job, unit)
-                                    .allMatch(below -> below.state().isDone()));
+                    && (!backfill.request().chain() || areFollowersDone(job, unit, VerdictState::isDone));
         };
     }
 

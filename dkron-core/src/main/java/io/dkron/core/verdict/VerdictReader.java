@@ -8,6 +8,7 @@ import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.UsedRun;
 import io.dkron.core.execution.WorkUnit;
@@ -37,7 +38,6 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -53,6 +53,7 @@ public final class VerdictReader {
     private final OutcomeIndex index;
     private final UnitFinder units;
     private final JoinEditRule joinEdits = new JoinEditRule(this);
+    private final ChangedDayRule changedDays = new ChangedDayRule(this);
     private final Map<JobName, Map<String, Verdict>> known = new HashMap<>();
     private final Map<JobName, List<Change>> revisions = new HashMap<>();
     private final Map<JobName, MissIndex> misses = new HashMap<>();
@@ -86,6 +87,18 @@ public final class VerdictReader {
         return joinEdits;
     }
 
+    ChangedDayRule changedDays() {
+        return changedDays;
+    }
+
+    /** The changed days that concern a reader of these verdicts, oldest first. */
+    public List<ChangedDay> changedDays(Stream<Verdict> work) {
+        return changedDays
+                .among(work)
+                .sorted(Comparator.comparing(day -> day.first().at()))
+                .toList();
+    }
+
     OutcomeIndex index() {
         return index;
     }
@@ -106,6 +119,20 @@ public final class VerdictReader {
         return current.at().isAfter(source.now()) && index.of(job).find(current).isPresent()
                 ? current.at()
                 : source.now();
+    }
+
+    /** The job's first instant that was run or missed, or else its creation. Empty if older records have expired. */
+    public Optional<Instant> firstRecorded(Job job) {
+        JobOutcomes own = index.of(job);
+        Instant first = Stream.concat(
+                        own.all()
+                                .filter(records -> records.records().findAny().isPresent())
+                                .limit(1)
+                                .map(records -> records.unit().at()),
+                        job.state().missed().stream().map(MissedFirings::first))
+                .min(Comparator.naturalOrder())
+                .orElse(job.state().anchor());
+        return own.horizon == Long.MIN_VALUE ? Optional.of(first) : Optional.empty();
     }
 
     /** The first of the job's last so many instants up to that time, but none from before its first record. */
@@ -181,24 +208,31 @@ public final class VerdictReader {
                 .flatMap(root -> lastOfAncestor(root, job, verdict.unit()).stream());
     }
 
+    /** The parameters of the work's day. Its own run knows them if those above are forgotten. */
+    Map<String, String> storedParams(Verdict work) {
+        Map<String, String> params = new HashMap<>();
+        Stream.concat(firstJobs(work), Stream.of(work))
+                .flatMap(each -> each.run().flatMap(OutcomeRecord::run).flatMap(OutcomeRecord.Run::params).stream())
+                .forEach(params::putAll);
+        return params;
+    }
+
     /** The zone in which the job's new work gets its dates. */
     public ZoneId zoneOf(Job job) {
         return units.zoneOf(index.of(job));
     }
 
-    /** The recorded work that a run for this time with these values would do again. It then gets that work's date. */
-    public Optional<WorkUnit> repeatedBy(Job job, Instant at, Map<String, String> values) {
-        SortedMap<String, String> all = ParameterValues.withDefaults(job.definition(), new TreeMap<>(values));
-        WorkUnit named = index.namer.ofRun(job, new UnitNamer.Cause(at, Trigger.MANUAL, true, all, ""));
-        return index.of(job).repeatedBy(at, all, named);
-    }
-
-    /** The recorded work that a run by hand would count for. @param at empty if the caller names no time */
-    Optional<WorkUnit> redoneBy(Job job, Optional<Instant> at, Map<String, String> values) {
-        SortedMap<String, String> all = ParameterValues.withDefaults(job.definition(), new TreeMap<>(values));
-        UnitNamer.Cause cause = new UnitNamer.Cause(at.orElse(source.now()), Trigger.MANUAL, at.isPresent(), all, "");
-        return at.flatMap(time -> repeatedBy(job, time, values))
-                .or(() -> index.of(job).find(index.namer.ofRun(job, cause)).map(JobOutcomes.UnitRecords::unit));
+    /** The input of a manual run. If its time names recorded work, it does that work again, with that work's date. */
+    public RunInput withRecordedUnit(Job job, RunInput input) {
+        SortedMap<String, String> values = ParameterValues.withDefaults(job.definition(), input.params());
+        return input.at()
+                .flatMap(at -> index.of(job)
+                        .repeatedBy(
+                                at,
+                                values,
+                                index.namer.ofRun(job, new UnitNamer.Cause(at, Trigger.MANUAL, true, values, ""))))
+                .map(input::withUnit)
+                .orElse(input);
     }
 
     /** The verdict of the work with the default parameters that this time stands for. */
@@ -273,6 +307,7 @@ public final class VerdictReader {
                     backfillsOf(job, unit),
                     index::chainRun,
                     () -> followersRanWithout(job, unit),
+                    () -> hasLostUndoneStep(job, unit),
                     () -> joinEdits.isCutOff(job, unit),
                     decision -> index.laterPeriod(own, decision.unit(), decision.chain())
                             .isPresent(),
@@ -286,6 +321,12 @@ public final class VerdictReader {
         } finally {
             deciding.remove(job.name());
         }
+    }
+
+    private boolean hasLostUndoneStep(Job job, WorkUnit unit) {
+        return index.of(job).axis.roots().stream()
+                .anyMatch(root -> units.above(root, job, unit).stream()
+                        .anyMatch(day -> changedDays.hasLostUndoneStep(root, day)));
     }
 
     ParentVerdicts parentsOf(Job job, WorkUnit unit) {

@@ -31,6 +31,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
      * @param backfills for each one that has yet to start the unit, whether it starts the followers too
      * @param chains a chain run by its id, if it is kept
      * @param followersRanWithout whether a follower has done that work before it followed the job
+     * @param hasLostUndoneStep whether an undone step of that day is gone, so that the job may have its work
      * @param cutOffByJoin see {@link JoinEditRule}
      * @param isForLaterPeriod see {@link OutcomeIndex#laterPeriod}
      * @param awaitsOpener whether the job will join by round, once the order of its parents is known
@@ -47,6 +48,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
             List<Boolean> backfills,
             Function<String, Optional<ChainRun>> chains,
             BooleanSupplier followersRanWithout,
+            BooleanSupplier hasLostUndoneStep,
             BooleanSupplier cutOffByJoin,
             Predicate<OutcomeRecord> isForLaterPeriod,
             BooleanSupplier awaitsOpener,
@@ -86,7 +88,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                 .toList();
         if (!startsFollowers.isEmpty()) {
             return Optional.of(
-                    verdict(VerdictState.WAITING, startsFollowers.contains(true) ? "queued" : Verdict.ALONE));
+                    verdict(VerdictState.WAITING, startsFollowers.contains(true) ? Verdict.QUEUED : Verdict.ALONE));
         }
         boolean served = ParentVerdicts.needsAny(job) && !own.runs.isEmpty();
         return !own.openSteps.isEmpty() || (facts.parents().isUnderWay() && !served && !awaitsOnlyNewParents())
@@ -311,7 +313,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
      * they ran alone or the record is gone.
      */
     private Verdict withoutRecord(List<OutcomeRecord> enablers) {
-        if (enablers.isEmpty()) {
+        if (enablers.isEmpty() && facts.parents().added().findAny().isEmpty()) {
             return verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD);
         } else if (enablers.stream()
                 .flatMap(run -> facts.chains().apply(run.chain()).stream())
@@ -327,8 +329,11 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                         || (run.stamp().imported() && !run.isAlone()))) {
             return verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD);
         }
-        return facts.parents().hasStale() || sinceCreation.stream().anyMatch(OutcomeRecord::isAlone)
-                ? verdict(VerdictState.NOT_REACHED, "")
-                : verdict(VerdictState.NOT_NEEDED, StepReason.ADDED);
+        if (facts.parents().hasStale() || sinceCreation.stream().anyMatch(OutcomeRecord::isAlone)) {
+            return verdict(VerdictState.NOT_REACHED, "");
+        }
+        return verdict(
+                facts.hasLostUndoneStep().getAsBoolean() ? VerdictState.NOT_REACHED : VerdictState.NOT_NEEDED,
+                StepReason.ADDED);
     }
 }

@@ -3,12 +3,16 @@ package io.dkron.core.engine;
 import static io.dkron.core.engine.PipelineBench.daily;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.undone.UndoneDayReader;
 import io.dkron.core.verdict.VerdictState;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,21 +108,6 @@ class AddedStepTest extends EditFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"repair, false", "run, false", "backfill, false", "repair, true"})
-    void renamingAnUntakenStepDoesNotBlockTheOtherBranch(String how, boolean alone) {
-        beginForkWithALongBranch();
-        chains.fail("left", 1);
-        renameRates("new");
-        if (alone) {
-            runExtractAlone();
-        }
-
-        assertThat(rerun(how, "all")).endsWith("left", "join");
-        assertThat(verdict("right")).isEqualTo("not_needed when");
-        assertThat(plan().left()).isEmpty();
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = {"run", "backfill"})
     void p52ARenamedUntakenStepThatTakesOverTheValueRunsWithItsFollowers(String how) {
         beginForkWithALongBranch();
@@ -126,23 +115,10 @@ class AddedStepTest extends EditFixture {
         renameRates("all");
         edit("left", when("everything"));
 
-        assertThat(plan().left()).anyMatch(left -> left.why().endsWith("--from extract"));
+        assertThat(change()).isEqualTo("step-gone [extract]");
         assertThat(rerun("repair", "all")).isEmpty();
         assertThat(verdict("left")).isEqualTo("failed");
         assertThat(rerun(how, "all")).containsExactly("extract", "prices", "right", "join");
-    }
-
-    @Test
-    void aFailedJoinIsRepairedAfterItsUntakenBranchWasRenamed() {
-        branches();
-        chains.succeed("extract", Map.of("mode", "all"));
-        chains.succeed("left");
-        chains.fail("join", 1);
-        edit("prices", when("new"));
-        edit("join", afterOneOf("left", "prices"));
-        bench.delete("right", false);
-
-        assertThat(rerun("repair", "all")).containsExactly("join");
     }
 
     private ChainRun failLeftBelowRates() {
@@ -174,74 +150,6 @@ class AddedStepTest extends EditFixture {
         assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
         assertThat(pipeline.resume(chains.newest())).isInstanceOf(Outcome.NotResumable.class);
         assertThat(rerun("repair", "all")).isEmpty();
-    }
-
-    @Test
-    void aResumeDoesNotRepeatARenamedStep() {
-        ChainRun run = failLeftBelowRates();
-        replaceRates("'parent_job':'prices'");
-
-        assertThat(resumeRefusal(run)).isEmpty();
-        assertThat(warnings(run))
-                .containsExactly("left starts with the results of its former parents, and without prices");
-        pipeline.resume(run);
-        chains.fail("left", 1);
-        pipeline.resume(chains.newest());
-
-        assertThat(finishAll("all")).containsExactly("left");
-        assertNothingIsLeft();
-    }
-
-    @Test
-    void aResumeDoesNotRepeatARenamedStepWithoutFollowers() {
-        failLeftBeforeRatesEnds();
-        replaceRates(AFTER_EXTRACT);
-
-        pipeline.resume(chains.newest());
-
-        assertThat(finishAll("all")).containsExactly("left");
-        assertNothingIsLeft();
-    }
-
-    @Test
-    void aRenameDoesNotHideAnInsertedStep() {
-        ChainRun run = failLeftBelowRates();
-        replaceRates("'parent_job':'prices'");
-        edit("right", "'parent_job':'prices'");
-        edit("left", "'parent_job':'right'");
-
-        assertThat(resumeRefusal(run).orElseThrow())
-                .startsWith("The resume would start left before")
-                .endsWith("--include added");
-    }
-
-    @Test
-    void aResumeThatCouldOnlyGoOnAtARenamedStepIsRefused() {
-        runs.save("extract", daily(2));
-        runs.save("right", AFTER_EXTRACT);
-        beginDay(AFTER_EXTRACT, "'needs':[{'job':'rates'},{'job':'right'}]");
-        chains.succeed("rates");
-        chains.fail("right", 1);
-        replaceRates("'needs':[{'job':'prices'},{'job':'right'}]");
-        pipeline.resume(chains.newest());
-
-        assertThat(finishAll("all")).containsExactly("right");
-        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.INCOMPLETE);
-        assertThat(resumeRefusal(chains.newest()).orElseThrow())
-                .startsWith("The resume would start prices, which may be a renamed step")
-                .endsWith("--include added");
-        assertThat(rerun("repair", "all")).isEmpty();
-    }
-
-    @Test
-    void aResumeNamesTheRepairIfTheFailedStepWasRenamed() {
-        beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
-        chains.fail("rates", 1);
-        replaceRates("'parent_job':'prices'");
-
-        assertThat(resumeRefusal(chains.newest()).orElseThrow())
-                .endsWith("dkron chain repair left --from 2026-03-02T02:00:00Z --to 2026-03-02T02:00:00Z");
-        assertThat(rerun("repair", "all")).containsExactly("prices", "left");
     }
 
     @Test
@@ -410,31 +318,6 @@ class AddedStepTest extends EditFixture {
     }
 
     @Test
-    void theAdvisedRepairIncludesAddedJobsOnlyForTheUndoneInstant() {
-        runs.save("right", daily(3));
-        ChainRun run = failLeftBelowRates();
-        passUntil(2, 3);
-        chains.fail("right", 1);
-        replaceRates("'needs':[{'job':'prices'},{'job':'right'}]");
-
-        assertThat(resumeRefusal(run).orElseThrow())
-                .endsWith(
-                        "dkron chain repair left --from 2026-03-02T02:00:00Z --to 2026-03-02T03:00:00Z, and then "
-                                + "dkron chain repair left --from 2026-03-02T02:00:00Z --to 2026-03-02T02:00:00Z --include added");
-    }
-
-    @Test
-    void aResumeNamesTheRepairIfTheFailedStepWasRemoved() {
-        beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
-        chains.fail("rates", 1);
-        edit("left", AFTER_EXTRACT);
-        bench.delete("rates", false);
-
-        assertThat(resumeRefusal(chains.newest()).orElseThrow()).contains("dkron chain repair left");
-        assertThat(rerun("repair", "all")).containsExactly("left");
-    }
-
-    @Test
     void aRepairOfUnknownWorkDoesNotRepeatARenamedStepAfterARestore() {
         failLeftBelowRates();
         new StoreEditor(bench).backUpAndRestore();
@@ -442,6 +325,134 @@ class AddedStepTest extends EditFixture {
 
         assertThat(plan(VerdictState.UNKNOWN).starts()).isEmpty();
         assertThat(plan(VerdictState.UNKNOWN).left())
-                .anyMatch(left -> left.why().contains("may be a renamed one"));
+                .anyMatch(left -> left.why().contains("renamed or removed"));
+    }
+
+    /** @param forgotten the chain runs expire, and the outcomes of the deleted job are swept */
+    @ParameterizedTest
+    @CsvSource({"rates, false", "rates, true", "left, false", "left, true"})
+    void p52ADayWhoseStepWasRenamedStartsOnlyWhereAPersonSays(String failed, boolean forgotten) {
+        beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
+        if (failed.equals("left")) {
+            chains.succeed("rates");
+        }
+        chains.fail(failed, 1);
+        replaceRates("'parent_job':'prices'");
+        assertThat(resumeRefusal(chains.newest()).orElseThrow())
+                .isEqualTo(
+                        "Its day has changed: a step that it had was renamed or removed; to run it from prices by today's definitions: "
+                                + "dkron chain repair prices --from 2026-03-02T02:00:00Z --to 2026-03-02T02:00:00Z --start prices");
+        if (forgotten) {
+            new StoreEditor(bench).deleteChainRuns(any -> true);
+            pipeline.maintain(Long.MAX_VALUE);
+        }
+
+        assertThat(change()).isEqualTo("step-gone [prices]");
+        assertThat(rerun("repair", "all")).isEmpty();
+        assertThat(repairFrom("prices")).containsExactly("prices 03-02", "left 03-02");
+        assertThat(change()).isEmpty();
+        assertThat(repairFrom("prices")).as("the day is done").isEmpty();
+    }
+
+    @Test
+    void p52RenamingTheLastStepAfterItsFailureLeavesTheDayUndone() {
+        failLeftBeforeRatesEnds();
+        edit("right", AFTER_EXTRACT);
+        bench.delete("left", false);
+
+        assertThat(verdict("right")).isEqualTo("not_reached added");
+        assertThat(undoneJobs()).containsExactly("right");
+        assertThat(repairFrom("right")).containsExactly("right 03-02");
+        assertThat(undoneJobs()).isEmpty();
+    }
+
+    @Test
+    void p52RemovingTheOnlyUndoneStepLeavesTheDayUndone() {
+        failLeftBeforeRatesEnds();
+        bench.delete("left", false);
+        pipeline.maintain(Long.MAX_VALUE);
+
+        assertThat(change()).isEqualTo("step-gone []");
+        assertThat(undoneJobs()).containsExactly("extract");
+        assertThat(repairFrom("rates")).containsExactly("rates 03-02");
+        assertThat(undoneJobs()).isEmpty();
+    }
+
+    @Test
+    void aDayWhoseOnlyUndoneStepWasRemovedCanStartFromItsFirstJob() {
+        failLeftBeforeRatesEnds();
+        bench.delete("left", false);
+
+        assertThat(repairFrom("extract")).containsExactly("extract 03-02", "rates 03-02");
+        assertThat(change()).isEmpty();
+    }
+
+    @Test
+    void p52ADayAsksAfterItsFirstJobWasRenamed() {
+        failLeftBeforeRatesEnds();
+        edit("prices", daily(2));
+        edit("rates", "'parent_job':'prices'");
+        edit("left", "'parent_job':'prices'");
+        bench.delete("extract", false);
+
+        assertThat(pipeline.planDays(List.of("prices", "rates", "left"), 2, 2, Caller.SYSTEM, Set.of())
+                        .changed())
+                .singleElement()
+                .matches(day -> day.start().getFirst().job().value().equals("prices"));
+    }
+
+    @Test
+    void aStepThatWasRepairedByHandCanBeRenamedWithoutUndoingItsDay() {
+        runs.save("extract", daily(2));
+        runs.save("left", AFTER_EXTRACT);
+        passUntil(2, 2);
+        chains.succeed("extract");
+        chains.fail("left", 1);
+        pipeline.rerun("left", 2, true);
+        pipeline.maintain(Long.MAX_VALUE);
+
+        edit("right", AFTER_EXTRACT);
+        bench.delete("left", false);
+
+        assertThat(change()).isEmpty();
+        assertThat(verdict("right")).isEqualTo("not_needed added");
+    }
+
+    @Test
+    void aResumeFromTheFailedStepGoesOnWithTheResultOfARenamedParent() {
+        ChainRun run = failLeftBelowRates();
+        replaceRates("'parent_job':'prices'");
+
+        assertThat(resumeRefusal(run, "left")).isEmpty();
+        assertThat(warnings(run, "left"))
+                .containsExactly("left starts with the results of its former parents, and without prices");
+        pipeline.resume(run, "left");
+
+        assertThat(finishAll("all")).containsExactly("left");
+        assertThat(change()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void p26TheMigrationRecordsTheStepsOfAnUndoneDayUnlessTheyAreDeletedAlready(boolean deletedBefore) {
+        failLeftBeforeRatesEnds();
+        if (deletedBefore) {
+            bench.delete("left", false);
+        }
+
+        new StoreEditor(bench).migrateFromFormat5();
+        edit("right", AFTER_EXTRACT);
+        bench.delete("left", false);
+
+        assertThat(change()).isEqualTo(deletedBefore ? "" : "step-gone [right]");
+    }
+
+    /** As the overview lists them. */
+    private List<String> undoneJobs() {
+        List<Job> jobs = Stream.of("extract", "rates", "right", "left")
+                .flatMap(name -> bench.find(name).stream())
+                .toList();
+        return new UndoneDayReader(pipeline.reader.verdicts(), bench.now)
+                .read(jobs).keySet().stream().map(JobName::value).toList();
     }
 }

@@ -40,6 +40,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,13 +87,18 @@ record BenchReader(
     }
 
     JobFacts facts(Caller caller) {
+        // Decoding the jobs for each lookup would take most of a simulation's time.
+        Map<JobName, Optional<Job>> found = new HashMap<>();
+        Map<JobName, List<JobName>> dependents = new HashMap<>();
         return new JobFacts(
                 now.get(),
                 caller,
-                this::find,
-                name -> jobs().filter(job -> job.definition().parents().contains(name))
-                        .map(Job::name)
-                        .toList(),
+                name -> found.computeIfAbsent(name, this::find),
+                name -> dependents.computeIfAbsent(
+                        name,
+                        any -> jobs().filter(job -> job.definition().parents().contains(name))
+                                .map(Job::name)
+                                .toList()),
                 all(StoredKinds.SUSPENSIONS).values(),
                 all(StoredKinds.CALENDARS),
                 all(StoredKinds.QUARANTINE),

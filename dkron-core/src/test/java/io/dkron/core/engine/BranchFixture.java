@@ -3,13 +3,17 @@ package io.dkron.core.engine;
 import static io.dkron.core.engine.PipelineBench.daily;
 import static io.dkron.core.engine.PipelineBench.march;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.job.JobName;
+import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A fork whose branches {@code left} and {@code right} meet in {@code join}, on the second of March. */
@@ -26,10 +30,6 @@ abstract class BranchFixture {
     String verdict(String job) {
         Verdict verdict = pipeline.verdict(job, 2);
         return (verdict.state().text() + " " + verdict.reason()).strip();
-    }
-
-    List<String> branchWarnings() {
-        return pipeline.explainer().branchWarnings(chains.stored.records(chains.newest()), Optional.empty());
     }
 
     Optional<String> resumeRefusal(ChainRun run, String... from) {
@@ -70,5 +70,28 @@ abstract class BranchFixture {
         bench.pass(Duration.ofSeconds(2));
         bench.recordsSaves = true;
         runs.save(job, fields);
+    }
+
+    /** The second of March, with all jobs that these tests use. */
+    RepairPlan planFrom(String... start) {
+        return pipeline.planDays(
+                List.of("extract", "rates", "prices", "right", "left", "join", "publish"),
+                2,
+                2,
+                Caller.SYSTEM,
+                Set.of(start));
+    }
+
+    /** Such as {@code step-gone [load]}; empty text if the day has not changed. */
+    String change() {
+        return planFrom().changed().stream()
+                .map(day -> day.cause().text() + " "
+                        + day.start().stream().map(Verdict::job).toList())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** Returns what ran, such as {@code left 03-02}. */
+    List<String> repairFrom(String... start) {
+        return pipeline.during(() -> pipeline.commands(planFrom(start)).forEach(Runnable::run));
     }
 }

@@ -75,9 +75,6 @@ final class BranchModel {
     private final TreeSet<String> ready = new TreeSet<>();
     private Optional<Instant> timedFrom = Optional.empty();
 
-    /** Whether a branch was reopened above a running step. The model does not say what follows. */
-    boolean overtaken;
-
     BranchModel(Map<String, Step> steps, boolean dry) {
         this.steps = steps;
         this.dry = dry;
@@ -101,33 +98,6 @@ final class BranchModel {
         jobs.forEach(job -> cells.put(job, Cell.of(State.PENDING)));
         ready.addAll(jobs);
         advance(now);
-    }
-
-    /** The untaken branches of the job's fork that an edit has made needed, if the job is left out. */
-    private List<String> takenInsteadOf(String job) {
-        return refusal(job).filter(cell -> cell.state() == State.NOT_NEEDED).stream()
-                .flatMap(cell -> jobs(State.NOT_NEEDED::equals).stream()
-                        .filter(other -> cell.chosenBy().isEmpty()
-                                ? steps.get(other).onlyDry().isPresent()
-                                : steps.get(other).edges().stream()
-                                        .anyMatch(edge -> edge.parent().equals(cell.chosenBy()))))
-                .filter(other -> !cells.get(other).chosenBy().equals(WITH_PARENTS)
-                        && !below(Set.of(other)).contains(job))
-                .filter(other ->
-                        !required(other).isEmpty() && required(other).stream().allMatch(this::isMet))
-                .filter(other -> refusal(other)
-                        .filter(cell -> cell.state() == State.NOT_NEEDED)
-                        .isEmpty())
-                .toList();
-    }
-
-    private void reopen(List<String> branches) {
-        Set<String> below = below(Set.copyOf(branches));
-        overtaken |= below.stream().anyMatch(job -> state(job) == State.RUNNING);
-        below.forEach(job -> cells.put(job, Cell.of(State.PENDING)));
-        branches.forEach(job -> cells.put(job, Cell.of(State.PENDING)));
-        ready.addAll(branches);
-        ready.removeAll(below);
     }
 
     Set<String> below(Set<String> jobs) {
@@ -174,7 +144,7 @@ final class BranchModel {
         });
         if (!ready.isEmpty()) {
             String job = ready.pollFirst();
-            reopen(takenInsteadOf(job));
+
             cells.put(job, byValues(job, now));
             advance(now);
         }
@@ -192,6 +162,13 @@ final class BranchModel {
                 && required(job).stream().allMatch(this::isMet);
     }
 
+    /** Whether its own condition left it out, and has been edited to take it. */
+    boolean isTakenByEdit(String job) {
+        return state(job) == State.NOT_NEEDED
+                && !cells.get(job).chosenBy().equals(WITH_PARENTS)
+                && refusal(job).isEmpty();
+    }
+
     private Cell byParents(String job, Instant now) {
         List<Edge> required = required(job);
         List<Edge> unmet = required.stream().filter(edge -> !isMet(edge)).toList();
@@ -201,11 +178,7 @@ final class BranchModel {
         if (required.isEmpty() || !unmet.isEmpty()) {
             return new Cell(State.NOT_NEEDED, -1, Optional.empty(), WITH_PARENTS);
         }
-        if (takenInsteadOf(job).isEmpty()) {
-            return byValues(job, now);
-        }
-        ready.add(job);
-        return Cell.of(State.PENDING);
+        return byValues(job, now);
     }
 
     private boolean isMet(Edge edge) {

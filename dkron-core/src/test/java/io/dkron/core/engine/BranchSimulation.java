@@ -55,8 +55,6 @@ final class BranchSimulation {
     private final List<RunOrder> running = new ArrayList<>();
     private final List<String> log = new ArrayList<>();
     private final Map<Integer, Set<String>> editedSince = new HashMap<>();
-    private List<String> undoneBefore = List.of(); // the present request
-    private final Set<Integer> ranAlone = new HashSet<>(); // days whose steps the model does not show as stale
     private final boolean dry;
     private boolean healthy;
 
@@ -66,11 +64,10 @@ final class BranchSimulation {
         bench.recordsSaves = true;
     }
 
-    /** It ends early in the states that {@link BranchTest} and {@link BranchGuardTest} cover instead. */
+    /** It ends early in a state that {@link BranchTest} covers instead. */
     enum End {
         COMPLETE,
-        OVERTAKEN,
-        LOST_BRANCH
+        EDITED_MEANWHILE
     }
 
     End run() {
@@ -253,7 +250,7 @@ final class BranchSimulation {
         steps.keySet().stream()
                 .map(bench::job)
                 .forEach(job -> selected.put(job, reader.units(job, march(day, 0), march(day, 23), 9)));
-        return new RepairPlanner(reader, Caller.SYSTEM, Set.of(), job -> false).plan(selected);
+        return new RepairPlanner(reader, Caller.SYSTEM, Set.of(), Set.of(), job -> false).plan(selected);
     }
 
     private void repair(int day) {
@@ -266,7 +263,7 @@ final class BranchSimulation {
                 + plan.left().stream()
                         .map(left -> left.verdict().job() + ": " + left.why())
                         .toList());
-        if (plan.left().stream().anyMatch(left -> left.why().contains("was edited"))) {
+        if (!plan.changed().isEmpty()) {
             assertThat(editedAndNowLeftOut(day)).as(this::history).isNotEmpty();
             rerun(day); // as a person would, for a new result
             return;
@@ -316,7 +313,7 @@ final class BranchSimulation {
         }
         Optional<String> mode = Optional.of(any(List.of("all", "new", "none")));
         log.add("day " + day + ": alone with " + mode);
-        ranAlone.add(day);
+
         pipeline.request(ROOT, RunInput.NONE.withAt(march(day, 2)).withAlone(true));
         bench.pass(Duration.ofSeconds(1));
         pipeline.chains.report(bench.orders.remove(0), 0, Map.of("mode", mode.get()));
@@ -339,17 +336,7 @@ final class BranchSimulation {
     private void follow(int day, String request, List<String> restarted, boolean timed) {
         log.add("day " + day + ": " + request + " of " + restarted + " at " + bench.now);
         BranchModel model = days.get(day);
-        Set<String> stale = model.below(model.cells.keySet().stream()
-                .filter(job -> model.state(job) == State.NOT_REACHED)
-                .collect(Collectors.toSet())); // a handler runs although its parent was not reached
-        undoneBefore = steps.keySet().stream()
-                .filter(job -> restarted.contains(job)
-                        || !model.cells.containsKey(job)
-                        || !model.state(job).isDone()
-                        || stale.contains(job)
-                        || request.equals("repair")
-                        || ranAlone.contains(day))
-                .toList();
+
         model.restart(restarted, timed, bench.now);
         takeOrders(day);
         while (!running.isEmpty()) {
@@ -370,6 +357,15 @@ final class BranchSimulation {
             takeOrders(day);
         }
         model.cells.values().forEach(cell -> seen.add(cell.state()));
+        List<String> edited = pipeline.chains.all().stream()
+                .flatMap(run -> pipeline.chains.stored.records(run).steps().stream())
+                .filter(step -> step.reason().code().equals("edited"))
+                .map(step -> step.job().value())
+                .toList();
+        if (!edited.isEmpty()) {
+            assertThat(edited).as(this::history).allMatch(model::isTakenByEdit);
+            throw new BeyondModelException(End.EDITED_MEANWHILE);
+        }
         bench.pass(Duration.ofSeconds(1));
         compare();
     }
@@ -394,33 +390,9 @@ final class BranchSimulation {
         model.ended(order.job().value(), exitCode, mode, bench.now);
     }
 
-    /** Whether a step has failed as {@code no-branch}. It must have been undone, and an edit must have left it out. */
-    private boolean hasLostBranch(int day) {
-        BranchModel model = days.get(day);
-        List<String> lost = pipeline.chains.all().stream()
-                .filter(run -> run.at().equals(march(day, 2)))
-                .flatMap(run -> pipeline.chains.stored.records(run).steps().stream())
-                .filter(step -> step.reason().code().equals("no-branch"))
-                .map(step -> step.job().value())
-                .toList();
-        for (String job : lost) {
-            assertThat(model.state(job)).as(this::history).isEqualTo(State.NOT_NEEDED);
-            assertThat(undoneBefore).as(this::history).contains(job);
-            assertThat(editedAndNowLeftOut(day))
-                    .as(this::history)
-                    .anyMatch(edited ->
-                            edited.equals(job) || model.below(Set.of(edited)).contains(job));
-        }
-        return !lost.isEmpty();
-    }
-
     private void takeOrders(int day) {
         BranchModel model = days.get(day);
-        if (model.overtaken) {
-            throw new BeyondModelException(End.OVERTAKEN);
-        } else if (hasLostBranch(day)) {
-            throw new BeyondModelException(End.LOST_BRANCH);
-        }
+
         assertThat(bench.orders.stream()
                         .map(order -> order.job().value())
                         .sorted()

@@ -47,11 +47,8 @@ class BranchSimulationTest {
                 .as("seed " + seed)
                 .doesNotThrowAnyException());
         seeds.assertAll();
-        int early = Collections.frequency(finished, End.OVERTAKEN);
-        System.out.println("seeds that were overtaken: " + early + ", that lost a branch: "
-                + Collections.frequency(finished, End.LOST_BRANCH));
-        assertThat(early).isLessThanOrEqualTo(1 + finished.size() / 10);
-        assertThat(Collections.frequency(finished, End.COMPLETE)).isGreaterThanOrEqualTo(finished.size() / 3);
+
+        assertThat(Collections.frequency(finished, End.COMPLETE)).isGreaterThanOrEqualTo(finished.size() / 2);
         assertThat(seen).containsExactlyInAnyOrder(State.values());
     }
 }

@@ -10,12 +10,10 @@ import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.job.Alert;
 import io.dkron.core.verdict.RepairPlan;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@link BranchSimulation} covers the combinations. These are the cases that it leaves out, and what people are told. */
@@ -81,29 +79,13 @@ class BranchTest extends BranchFixture {
         assertThat(verdict("left")).isEqualTo("success marked");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void p52ARepairAfterAnEditDoesNotLeaveBothBranchesOut(boolean expired) {
-        branches();
-        chains.succeed("extract", Map.of("mode", "all"));
-        chains.fail("left", 1);
-        runs.save("left", when("new"));
-        runs.save("right", when("all"));
-        if (expired) {
-            new StoreEditor(bench).expireChainRuns();
-        }
-
-        assertThat(pipeline.repair(2, 2)).containsExactly("right 03-02", "join 03-02");
-        assertThat(pipeline.repair(2, 2)).isEmpty();
-    }
-
     private static String afterPrepare(String mode) {
         return "'needs':[{'job':'extract','when':{'mode':'" + mode + "'}},{'job':'prepare'}]";
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"resume", "mark", "running"})
-    void p52AnEditBetweenTheDecisionsOfAForkLeavesOneBranch(String way) {
+    void p52AnEditBetweenTheDecisionsOfAForkLeavesTheDayUndone(String way) {
         branches();
         runs.save("prepare", "'parent_job':'extract'");
         runs.save("left", afterPrepare("all"));
@@ -115,7 +97,7 @@ class BranchTest extends BranchFixture {
         runs.save("right", when("all"));
 
         if (way.equals("resume")) {
-            assertThat(branchWarnings()).singleElement().asString().contains("left is left out", "the branch of right");
+
             pipeline.resume(chains.newest());
         }
         if (way.equals("mark")) {
@@ -123,8 +105,9 @@ class BranchTest extends BranchFixture {
         } else {
             chains.succeed("prepare");
         }
-        chains.succeed("right");
-        chains.succeed("join");
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.INCOMPLETE);
+        assertThat(verdict("right")).isEqualTo("missed edited");
+        assertThat(pipeline.repair(2, 2)).containsExactly("right 03-02", "join 03-02");
 
         assertThat(bench.orders).isEmpty();
         assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
@@ -151,48 +134,6 @@ class BranchTest extends BranchFixture {
         assertThat(bench.orders).isEmpty();
         assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
         assertThat(chains.step("right").status().isNotNeeded()).isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"mod,false,failed", "mode,true,skipped"})
-    void p52ABranchThatAnEditMakesNeededButCannotStartIsNoSuccess(String key, boolean disabled, String state) {
-        branches();
-        chains.succeed("extract", Map.of("mode", "all"));
-        chains.fail("left", 1);
-        runs.save("left", when("new"));
-        runs.save("right", when("all").replace("mode", key), "'disabled':" + disabled);
-
-        pipeline.resume(chains.newest());
-
-        assertThat(chains.states()).contains("right=" + state, "join=not_reached");
-        assertThat(verdict("join")).startsWith("not_reached");
-    }
-
-    @Test
-    void p52AJoinThatWasRunningWhenItsBranchWasReopenedIsRepaired() {
-        branches();
-        runs.save("prepare", "'parent_job':'extract'");
-        runs.save("left", afterPrepare("all"));
-        runs.save("join", "'needs':[{'job':'extract'},{'job':'right','optional':true}]");
-        chains.succeed("extract", Map.of("mode", "all"));
-        runs.save("left", afterPrepare("new"));
-        runs.save("right", when("all"));
-        bench.pass(Duration.ofSeconds(1));
-
-        chains.succeed("prepare");
-        chains.succeed("right");
-        chains.succeed("join");
-
-        assertThat(bench.orders).isEmpty();
-        assertThat(verdict("join")).startsWith("stale");
-    }
-
-    @Test
-    void aResumeWarnsThatAKeyIsStillMissing() {
-        branches();
-        chains.succeed("extract");
-
-        assertThat(branchWarnings()).hasSize(2).allMatch(warning -> warning.contains("lacks the key mode"));
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.dkron.core.engine;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,14 +10,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** A random pipeline without conditions, and random edits of its shape. Only this model knows which job is a renamed one. */
+/** A random pipeline without conditions, and random edits that add steps and parents to it. */
 final class EditedPipeline {
     static final String FIRST = "first";
 
     final Map<String, Set<String>> parents = new TreeMap<>();
     final List<String> log = new ArrayList<>();
 
-    private final Map<String, String> formerNames = new HashMap<>();
     private final Random random;
     private final RunBench runs;
     private final String joinPeriod;
@@ -46,11 +44,6 @@ final class EditedPipeline {
                 put(follower, with(parents.get(follower), random.nextBoolean() ? end : "second"));
             }
         }
-    }
-
-    /** What the job does. A renamed job does the work of the old one. */
-    String workOf(String job) {
-        return formerNames.getOrDefault(job, job);
     }
 
     /** Each after its parents. */
@@ -82,31 +75,13 @@ final class EditedPipeline {
         return of.get(random.nextInt(of.size()));
     }
 
-    /** @param running the jobs that must not be deleted, since that would cancel their runs */
-    void edit(Set<String> running) {
+    void edit() {
         String job = any(followers());
-        switch (random.nextInt(6)) {
-            case 0, 1 -> {
-                if (!running.contains(job)) {
-                    rename(job);
-                }
-            }
-            case 2, 3 -> insertAbove(job);
-            case 4 -> put(newName("leaf"), Set.of(job));
+        switch (random.nextInt(4)) {
+            case 0, 1 -> insertAbove(job);
+            case 2 -> put(newName("leaf"), Set.of(job));
             default -> addParent(job);
         }
-    }
-
-    private void rename(String job) {
-        String name = newName(job + "-as");
-        formerNames.put(name, workOf(job));
-        put(name, parents.get(job));
-        for (String child : children(job)) {
-            put(child, with(without(parents.get(child), job), name));
-        }
-        parents.remove(job);
-        log.add("delete " + job);
-        runs.bench.delete(job, false);
     }
 
     private void insertAbove(String job) {

@@ -9,6 +9,7 @@ import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunVariables;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.RepairPlanner;
@@ -472,7 +473,14 @@ final class OutcomeSimulation {
                         .sorted(Comparator.comparing(WorkUnit::at))
                         .toList()));
         Set<VerdictState> included = model.mayBeUnknown() ? Set.of(VerdictState.UNKNOWN) : Set.of();
-        return new RepairPlanner(reader, Caller.SYSTEM, included, job -> false).plan(selected);
+        RepairPlan plain = new RepairPlanner(reader, Caller.SYSTEM, included, Set.of(), job -> false).plan(selected);
+        Set<JobName> advised = plain.changed().stream()
+                .flatMap(day -> day.start().stream())
+                .map(Verdict::job)
+                .collect(Collectors.toSet());
+        return advised.isEmpty()
+                ? plain
+                : new RepairPlanner(reader, Caller.SYSTEM, included, advised, job -> false).plan(selected);
     }
 
     private void start(RepairPlan plan) {

@@ -35,7 +35,6 @@ final class PipelineEditSimulation {
     private final int otherHour;
     private final EditedPipeline model;
     private final Set<String> original;
-    private final Map<String, Set<String>> originalParents;
     private final Set<String> failing = new HashSet<>();
     private final Set<String> done = new HashSet<>();
 
@@ -45,14 +44,11 @@ final class PipelineEditSimulation {
     /** The result of each job whose last run succeeded. All followers that start afterwards must get it. */
     private final Map<String, String> results = new HashMap<>();
 
-    private boolean expired;
-
     PipelineEditSimulation(long seed) {
         random = new Random(seed * 0x9E3779B97F4A7C15L);
         otherHour = seed % 2 == 0 ? 2 : 3;
         model = new EditedPipeline(random, pipeline.days.runs, otherHour);
         original = Set.copyOf(model.jobs());
-        originalParents = Map.copyOf(model.parents);
     }
 
     String log() {
@@ -63,7 +59,7 @@ final class PipelineEditSimulation {
         runTheDay();
         for (int i = random.nextInt(4); i > 0; i--) {
             if (random.nextInt(5) == 0) {
-                failing.add(model.workOf(model.any(model.jobs())));
+                failing.add(model.any(model.jobs()));
             }
             if (random.nextInt(4) == 0) {
                 model.log.add("new leader");
@@ -95,12 +91,12 @@ final class PipelineEditSimulation {
         }
         for (int i = (random.nextInt(7) + 1) / 2; i > 0; i--) {
             bench.pass(Duration.ofSeconds(2));
-            model.edit(bench.orders.stream().map(order -> order.job().value()).collect(Collectors.toSet()));
+            model.edit();
         }
         finishTheDay();
         if (random.nextInt(5) == 0) {
             model.log.add("expire");
-            expired = true;
+
             new StoreEditor(bench).deleteChainRuns(any -> random.nextInt(4) > 0);
         }
     }
@@ -143,7 +139,7 @@ final class PipelineEditSimulation {
     private void mark(ChainRun run, String job) {
         model.log.add("mark " + job);
         if (pipeline.mark(run, job).done()) {
-            done.add(model.workOf(job));
+            done.add(job);
             finish(Set.of(job), false);
         }
     }
@@ -233,8 +229,8 @@ final class PipelineEditSimulation {
 
     /** A new job is needed unless it would only make done work run again. */
     private boolean isNeeded(String job) {
-        if (original.contains(model.workOf(job))) {
-            return !isFresh(job) || leftNoTrace(job);
+        if (original.contains(job)) {
+            return !isFresh(job);
         }
         Set<String> below = model.below(job);
         Stream<String> willRunBelow = model.jobs().stream()
@@ -243,42 +239,33 @@ final class PipelineEditSimulation {
         return !isFresh(job) && (below.isEmpty() || willRunBelow.anyMatch(below::contains));
     }
 
-    /** Without its chain run, only a follower of that day that has kept its name shows that a job was renamed. */
-    private boolean leftNoTrace(String job) {
-        return expired
-                && !original.contains(job)
-                && model.children(job).stream()
-                        .noneMatch(child ->
-                                originalParents.getOrDefault(child, Set.of()).contains(model.workOf(job)));
-    }
-
     private boolean isFresh(String job) {
-        return isDone(job) && !outdated.contains(model.workOf(job));
+        return isDone(job) && !outdated.contains(job);
     }
 
     private void end(RunOrder order) {
         bench.orders.remove(order);
         String job = order.job().value();
-        boolean fails = failing.remove(model.workOf(job));
+        boolean fails = failing.remove(job);
         model.log.add(job + (fails ? " FAILS" : " runs"));
         if (fails) {
-            done.remove(model.workOf(job));
+            done.remove(job);
             results.remove(job);
         } else {
-            done.add(model.workOf(job));
+            done.add(job);
             results.put(job, Integer.toString(model.log.size()));
-            outdated.remove(model.workOf(job));
-            model.below(job).forEach(each -> outdated.add(model.workOf(each)));
+            outdated.remove(job);
+            outdated.addAll(model.below(job));
         }
         pipeline.chains.report(order, fails ? 1 : 0, Map.of("RUN", Integer.toString(model.log.size())));
         bench.pass(Duration.ofSeconds(1));
     }
 
     private boolean isDone(String job) {
-        return done.contains(model.workOf(job));
+        return done.contains(job);
     }
 
-    /** A renamed job has no past, and so no undone work either. */
+    /** A new job has no past, and so no undone work either. */
     private List<String> undone() {
         return model.jobs().stream()
                 .filter(job -> original.contains(job) && !isDone(job))

@@ -9,7 +9,9 @@ import io.dkron.core.backup.RestorePlan;
 import io.dkron.core.backup.StoreRestorer;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunIds;
+import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
@@ -112,6 +114,20 @@ record StoreEditor(Bench bench) {
             }
         }
         before.forEach((key, value) -> commit(new Batch().put(key, value)));
+        bench.restart(MissedFirings.Reason.NO_LEADER);
+    }
+
+    /** Takes the store back to format 5, which has no day records, and lets a leader migrate it. */
+    void migrateFromFormat5() {
+        Batch batch = new Batch();
+        StoredKinds.OUTCOMES.entries(bench.store, keys()).forEachRemaining(entry -> {
+            if (entry.key().contains("/day-")) {
+                batch.delete(entry.key());
+            }
+        });
+        LeaderRecord leader = LeaderRecords.JSON.read(
+                bench.store.get(keys().leader()).orElseThrow().value());
+        commit(batch.put(keys().leader(), LeaderRecords.JSON.write(leader.with(StoreFormat.parse("queues,tasks")))));
         bench.restart(MissedFirings.Reason.NO_LEADER);
     }
 

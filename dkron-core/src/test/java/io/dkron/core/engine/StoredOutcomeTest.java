@@ -424,7 +424,7 @@ class StoredOutcomeTest {
         });
 
         assertThat(ran).containsExactly("extract 03-03", "other 03-02", "left 03-03");
-        assertThat(pipeline.repair(2, 3)).containsExactly("extract 03-02", "left 03-02");
+        assertThat(pipeline.repairFrom(2, 3, "extract")).containsExactly("extract 03-02", "left 03-02");
     }
 
     @Test
@@ -442,7 +442,7 @@ class StoredOutcomeTest {
         assertThat(ran).filteredOn(run -> run.startsWith("extract")).hasSize(6);
         assertThat(ran).containsOnlyOnce("join 03-02", "join 03-03");
         assertThat(pipeline.plan(2, 3, Caller.SYSTEM))
-                .isEqualTo(new RepairPlan(List.of(), List.of(), List.of(), Set.of(), List.of()));
+                .isEqualTo(new RepairPlan(List.of(), List.of(), List.of(), Set.of(), List.of(), List.of()));
     }
 
     @Test

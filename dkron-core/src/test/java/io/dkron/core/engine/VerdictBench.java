@@ -19,7 +19,6 @@ import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.Timetable;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.situation.ChainRunExplainer;
-import io.dkron.core.verdict.BranchGuardBuilder;
 import io.dkron.core.verdict.OutcomeMaintainer;
 import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.RepairPlanner;
@@ -29,6 +28,8 @@ import io.dkron.core.verdict.VerdictReader;
 import io.dkron.core.verdict.VerdictState;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
@@ -131,7 +132,7 @@ final class VerdictBench {
 
     /** As a server does, it looks up the recorded work that the input's time names. */
     void request(String job, RunInput input) {
-        chains.run(job, new BranchGuardBuilder(reader.verdicts().reader()).forRun(bench.job(job), input));
+        chains.run(job, reader.verdicts().reader().withRecordedUnit(bench.job(job), input));
     }
 
     /** Imports what is to be imported, and sweeps the outcomes. */
@@ -197,12 +198,10 @@ final class VerdictBench {
         Timetable timetable = new ScheduleTimetables(ZoneId.of("UTC"))
                 .of(job.definition(), job.state().anchor());
         BackfillDraft all = BackfillPlanner.draft(job, timetable, wanted, bench.now);
-        BackfillDraft selected = wanted.only() == BackfillRequest.Only.ALL && continues.isEmpty() && repairs.isEmpty()
+        BackfillDraft draft = wanted.only() == BackfillRequest.Only.ALL && continues.isEmpty() && repairs.isEmpty()
                 ? all
                 : reader.verdicts().withoutCovered(job, wanted, all, continues, repairs);
-        BackfillDraft draft = wanted.chain()
-                ? new BranchGuardBuilder(reader.verdicts().reader()).forBackfill(job, wanted, selected)
-                : selected;
+
         Outcome outcome = days.runs.queue.ask(request -> new Event.StartBackfill(
                 bench.now, request, job.name(), wanted, false, Optional.of(draft), continues, repairs));
         assertThat(outcome).isInstanceOf(Outcome.BackfillStored.class);
@@ -226,7 +225,29 @@ final class VerdictBench {
         jobs.stream()
                 .flatMap(name -> bench.find(name).stream())
                 .forEach(job -> selected.put(job, verdicts.units(job, march(from, 0), march(to, 23), 1_000)));
-        return new RepairPlanner(verdicts, caller, Set.of(included), job -> false).plan(selected);
+        return new RepairPlanner(verdicts, caller, Set.of(included), Set.of(), job -> false).plan(selected);
+    }
+
+    /** By the dates of the days, as the API does. @param start the jobs from which changed days are to run */
+    RepairPlan planDays(List<String> jobs, int from, int to, Caller caller, Set<String> start) {
+        VerdictReader verdicts = reader.verdicts().reader();
+        Map<Job, List<WorkUnit>> selected = new LinkedHashMap<>();
+        jobs.stream()
+                .flatMap(name -> bench.find(name).stream())
+                .forEach(job -> selected.put(
+                        job,
+                        verdicts.units(
+                                job,
+                                zone -> LocalDate.of(2026, 3, from)
+                                        .atStartOfDay(zone)
+                                        .toInstant(),
+                                zone -> LocalDate.of(2026, 3, to)
+                                        .atTime(LocalTime.MAX)
+                                        .atZone(zone)
+                                        .toInstant(),
+                                1_000)));
+        Set<JobName> names = start.stream().map(JobName::new).collect(Collectors.toSet());
+        return new RepairPlanner(verdicts, caller, Set.of(), names, job -> false).plan(selected);
     }
 
     /** The commands of a repair, in the order in which a server sends them. */
@@ -261,6 +282,12 @@ final class VerdictBench {
     /** Returns what ran, such as {@code left 03-02}. */
     List<String> repair(int from, int to, VerdictState... included) {
         return during(() -> startRepair(from, to, included));
+    }
+
+    /** The same, with the job from which changed days are to run. */
+    List<String> repairFrom(int from, int to, String start) {
+        return during(() ->
+                commands(planDays(JOBS, from, to, Caller.SYSTEM, Set.of(start))).forEach(Runnable::run));
     }
 
     List<String> during(Runnable action) {

@@ -215,7 +215,11 @@ class VerdictSimulationTest {
                         .map(day -> verdicts.of(job(name), scheduled(name, day)).unit())
                         .toList()));
         return new RepairPlanner(
-                        verdicts, Caller.SYSTEM, withUnknown ? Set.of(VerdictState.UNKNOWN) : Set.of(), any -> false)
+                        verdicts,
+                        Caller.SYSTEM,
+                        withUnknown ? Set.of(VerdictState.UNKNOWN) : Set.of(),
+                        Set.of(),
+                        any -> false)
                 .plan(selected);
     }
 

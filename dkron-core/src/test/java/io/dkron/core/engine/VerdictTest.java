@@ -399,7 +399,8 @@ class VerdictTest {
 
         assertThat(pipeline.verdict("join", 2).state()).isEqualTo(VerdictState.STALE);
         // The resumes of earlier hours have overwritten the files of the last one.
-        assertThat(pipeline.repair(2, 2)).containsExactly("extract 03-02", "join 03-02");
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+        assertThat(pipeline.repairFrom(2, 2, "extract")).containsExactly("extract 03-02", "join 03-02");
     }
 
     private void twoFailuresBelowAnOverlapScope() {
@@ -979,43 +980,25 @@ class VerdictTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "03-04, left 03-04 publish 03-04",
-        "03-03, extract 03-03 left 03-03 publish 03-03",
-        "03-02 03-04, extract 03-02 left 03-02 publish 03-02 extract 03-04 left 03-04 publish 03-04"
-    })
-    void belowAnOverlapScopeARepairWritesTheFilesAgainIfAnotherRunHasBegunSince(String failed, String ran) {
+    @CsvSource({"4, left 03-04 publish 03-04, ''", "3, '', extract 03-03 left 03-03 publish 03-03"})
+    void belowAnOverlapScopeARepairAsksIfAnotherChainRunHasBegunSince(int day, String plain, String chosen) {
         staging();
-        List.of(failed.split(" ", -1)).forEach(day -> days.failing.add("left " + day));
+        days.failing.add("left 03-0" + day);
         pipeline.until(4, 9);
 
-        assertThat(String.join(" ", pipeline.repair(2, 4))).isEqualTo(ran);
+        assertThat(String.join(" ", pipeline.repair(2, 4))).isEqualTo(plain);
+        assertThat(String.join(" ", pipeline.repairFrom(2, 4, "extract"))).isEqualTo(chosen);
         assertThat(pipeline.repair(2, 4)).isEmpty();
     }
 
     @Test
-    void aRepairsOwnBackfillOverwritesTheFilesOfTheNewestDay() {
+    void aRepairContinuesTheNewestDayBeforeItsOwnBackfillOverwritesTheFiles() {
         staging();
         pipeline.outageUntil(3, 9);
         days.failing.add("left 03-04");
         pipeline.until(4, 9);
 
-        assertThat(pipeline.repair(3, 4)).containsSequence("extract 03-04", "left 03-04");
-    }
-
-    @Test
-    void aRepairLeavesADayWhoseFilesItCouldWriteAgainOnlyByRepeatingAnotherBranch() {
-        staging();
-        days.runs.save("right", "'parent_job':'extract'");
-        days.failing.add("left 03-02");
-        pipeline.until(3, 9);
-
-        assertThat(pipeline.plan(2, 3, Caller.SYSTEM).left())
-                .singleElement()
-                .satisfies(left -> assertThat(left.why())
-                        .endsWith("dkron chain resume "
-                                + days.chain("extract", march(2, 2)).id() + " --from extract"));
-        assertThat(pipeline.repair(2, 3)).isEmpty();
+        assertThat(pipeline.repair(3, 4)).startsWith("left 03-04", "publish 03-04", "extract 03-03");
     }
 
     @Test
@@ -1032,7 +1015,7 @@ class VerdictTest {
                 .extracting(RepairPlan.Left::why)
                 .singleElement()
                 .asString()
-                .contains("overwritten")
+                .contains("share files")
                 .doesNotContain("extract");
     }
 }

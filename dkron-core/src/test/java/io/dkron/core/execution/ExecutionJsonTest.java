@@ -225,7 +225,7 @@ class ExecutionJsonTest {
                                 Optional.empty(),
                                 Optional.of(WorkUnit.of(Instant.EPOCH, ZoneId.of("Asia/Tokyo"), true)),
                                 List.of(new UsedRun(new JobName("a"), UsedRun.Kind.RESULT, 7, 9)),
-                                new ChainContext(time(r), values(r), time(r), new BranchGuard(values(r)))))
+                                new ChainContext(time(r), values(r), time(r))))
                         .result(values(r))
                         .build();
     }

@@ -4,7 +4,6 @@ import io.dkron.core.backup.BackupException;
 import io.dkron.core.json.ProblemJson;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.store.StoreException;
-import io.dkron.core.verdict.GuardLimitException;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.server.service.memory.BusyException;
 import io.dkron.server.service.model.NotLoadedException;
@@ -37,7 +36,7 @@ public final class Failures {
             case InvalidInputException e -> ProblemAnswers.of(call, e);
             case NotLoadedException _, StoreException _ ->
                 ProblemAnswers.of(call, ProblemType.STORE_UNAVAILABLE, failure.getMessage());
-            case GuardLimitException _ -> ProblemAnswers.of(call, ProblemType.NOT_RESUMABLE, failure.getMessage());
+
             case BackupException e -> of(call, BackupProblems.of(e));
             case BusyException _ -> ProblemAnswers.of(call, ProblemType.BUSY, failure.getMessage());
             case WebApplicationException e -> ofContainer(call, e);

@@ -3,6 +3,7 @@ package io.dkron.server.situation;
 import io.dkron.core.access.Caller;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobName;
 import io.dkron.core.queue.QueueSnapshot;
 import io.dkron.core.situation.BackfillExplainer;
 import io.dkron.core.situation.ChainRunExplainer;
@@ -80,8 +81,9 @@ public record SituationService(
     }
 
     /** For one request. @param included see {@link RepairPlanner} */
-    public RepairPlanner repairPlanner(VerdictReader verdicts, Caller caller, Set<VerdictState> included) {
-        return new RepairPlanner(verdicts, caller, included, jobs.read(caller)::isSuspended);
+    public RepairPlanner repairPlanner(
+            VerdictReader verdicts, Caller caller, Set<VerdictState> included, Set<JobName> start) {
+        return new RepairPlanner(verdicts, caller, included, start, jobs.read(caller)::isSuspended);
     }
 
     /** For one request. */

@@ -7,7 +7,6 @@ import io.dkron.core.chain.ChainRun.State;
 import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.StoredKinds;
-import io.dkron.core.execution.BranchGuard;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
@@ -164,7 +163,6 @@ class ChainRunCleanupTest {
                 Optional.of(end),
                 state,
                 ChainRun.Resume.NEVER,
-                0,
-                BranchGuard.NONE);
+                0);
     }
 }

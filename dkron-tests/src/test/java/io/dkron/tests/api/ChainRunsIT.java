@@ -254,4 +254,43 @@ class ChainRunsIT {
         assertThat(api.delete("/v1/jobs/cr-dated").header("Warning").orElseThrow())
                 .contains("was not done for 2020-01-05");
     }
+
+    @Test
+    void aDayWhoseFailedStepWasRenamedAsksWhereToStartAndAManualRunOfAStepIsRefused() {
+        bench.save(Api.shell("cr-count", "@yearly", "echo sum=900 >> $DKRON_RESULT")
+                .put("timezone", "UTC"));
+        bench.save(job("cr-book", "false", "[{'job':'cr-count'}]"));
+        String day = "'from':'2020-01-01','to':'2020-01-01'";
+        assertThat(post("/v1/jobs/cr-count/backfills", "{" + day + "}")
+                        .json()
+                        .path("chain")
+                        .asBoolean())
+                .isTrue();
+        String id = awaitNewest("cr-count", is("failed")).path("id").asText();
+
+        assertThat(api.post("/v1/jobs/cr-book/run").text()).contains("dkron chain resume " + id + " --from cr-book");
+        assertThat(post("/v1/jobs/bulk", "{'action':'run','names':['cr-book']}").text())
+                .contains("would start without them");
+        assertThat(api.executions("cr-book")).hasSize(1);
+
+        bench.save(job("cr-post", "echo $DKRON_FROM_CR_COUNT_SUM", "[{'job':'cr-count'}]"));
+        api.delete("/v1/jobs/cr-book");
+        JsonNode asked = post("/v1/jobs/cr-count/repairs", "{" + day + "}").json();
+        assertThat(asked.path("starts")).isEmpty();
+        assertThat(asked.at("/changed/0/start")).hasToString("[\"cr-post\"]");
+        assertThat(asked.at("/changed/0"))
+                .isEqualTo(api.get("/v1/jobs/cr-count/grid?from=2020-01-01&to=2020-01-01")
+                        .json()
+                        .at("/changed/0"))
+                .isEqualTo(api.get("/v1/chain-runs/" + id).json().path("changed"));
+        assertThat(post("/v1/jobs/cr-count/repairs", "{" + day + ",'start':['cr-book']}")
+                        .status())
+                .isEqualTo(400);
+
+        post("/v1/jobs/cr-count/repairs", "{" + day + ",'start':['cr-post']}");
+
+        bench.awaitEnded("cr-post", 1);
+        assertThat(bench.onlyExecution("cr-post").path("output").asText()).isEqualTo("900\n");
+        assertThat(api.executions("cr-count")).hasSize(1);
+    }
 }

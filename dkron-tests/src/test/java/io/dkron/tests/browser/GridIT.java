@@ -280,6 +280,29 @@ class GridIT {
         visitor.heardNoComplaint();
     }
 
+    @Test
+    void theMainButtonOfADayWhoseStepWasRenamedAsksWhereToStart() throws IOException {
+        jobs.save(step("day-extract", "0 0 2 * * *", "true"));
+        jobs.save(step("day-orders", "", "true").put("parent_job", "day-extract"));
+        breakOn("day-orders", 0);
+        backfill("day-extract", 0, 0);
+        jobs.save(step("day-refunds", "", "true").put("parent_job", "day-extract"));
+        api.delete("/v1/jobs/day-orders");
+
+        visitor.open("/ui/pipelines?job=day-extract");
+        visitor.at(".chain-run .primary").click();
+        assertThat(visitor.at("dialog .banner")).containsText("renamed or removed");
+        visitor.at("dialog label:has-text('from day-refunds') input").check();
+        assertThat(visitor.at("dialog")).containsText("1 run starts");
+        visitor.findsItAccessible();
+        visitor.photograph("grid-changed-day");
+        visitor.at("dialog button[type=submit]").click();
+
+        awaitVerdict("day-refunds", 0, "success");
+        Assertions.assertThat(ran(0)).containsExactly("day-extract", "day-refunds");
+        visitor.heardNoComplaint();
+    }
+
     @WholeRun
     @Test
     void aBackfillAndItsChainRunsKeepTheirDatesThroughAChangeOfZone() throws IOException {

@@ -14,8 +14,6 @@ import io.dkron.core.engine.run.RunOutcome;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderTask;
-import io.dkron.core.execution.BranchGuard;
-import io.dkron.core.execution.ChainContext;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
@@ -127,20 +125,18 @@ public final class BackfillRunner implements RunListener, LeaderTask, BackfillOu
             Instant at = registry.plan(backfill.id()).get(backfill.cursor().next());
             registry.put(backfill.opened(at)); // first, since the run can end within submit
             WorkUnit unit = jobs.namer().ofBackfill(entry.job(), backfill, registry.plan(backfill.id()), at);
-            admission.submit(
-                    entry, run(backfill, at, unit, registry.plan(backfill.id()).guardOf(at), now), now);
+            admission.submit(entry, run(backfill, at, unit, now), now);
         });
         return ready.isPresent();
     }
 
-    private static PendingRun run(Backfill backfill, Instant at, WorkUnit unit, BranchGuard guard, Instant now) {
+    private static PendingRun run(Backfill backfill, Instant at, WorkUnit unit, Instant now) {
         RunInput input = RunInput.NONE
                 .withAt(at)
                 .withUnit(unit)
                 .withParams(backfill.params())
                 .withAlone(!backfill.request().chain())
-                .withBackfill(backfill.id())
-                .withContext(ChainContext.NONE.withGuard(guard));
+                .withBackfill(backfill.id());
         return new PendingRun(
                 backfill.job(),
                 backfill.jobUid(),

@@ -65,7 +65,7 @@ public final class ChainResumer {
                         .isPresent();
     }
 
-    /** Whether a repair relies on files that a later run of the root may have overwritten. */
+    /** Whether a resume relies on files that a later run of the root may have overwritten. */
     public boolean isOverwritten(ChainRun run) {
         return DuplicateResumeRemover.isOverwritten(run, jobs);
     }
@@ -137,6 +137,7 @@ public final class ChainResumer {
     /** Stores the updated steps first. After a crash the chain run has still ended, and the request can be repeated. */
     private OpenChainRun load(ChainRunRecords read) {
         OpenChainRun chain = chains.load(read);
+        chain.setMayMixConditions(false);
         for (ChainStep step : read.steps()) {
             boolean updated = read.updated().contains(step.job());
             if (updated) {

@@ -237,8 +237,7 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
                 input.rerun(),
                 input.unit(),
                 input.context().previous());
-        OpenChainRun chain = chains.open(ChainRun.opened(id, root.name(), origin, startedAt)
-                .withGuard(input.context().guard()));
+        OpenChainRun chain = chains.open(ChainRun.opened(id, root.name(), origin, startedAt));
         chains.put(
                 chain,
                 ChainStep.of(root.job(), StepState.RUNNING, StepReason.NONE).running(first.group(), startedAt));
@@ -430,6 +429,7 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
             if (!jobs.quarantine().contains(chain.owner())) {
 
                 followers.recordAdded(chain);
+                followers.recordEdited(chain);
             }
             lifecycle.chainEnded(chains.end(chain, now), chain.steps());
         }

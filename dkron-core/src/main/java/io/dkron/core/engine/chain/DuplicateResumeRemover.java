@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * Drops the queued run of a resume once another run has begun the same work, or is queued for it (protocol P31). A repair resumes all its days at once,
- * so they can wait for hours. A resume from a named job is meant to repeat work, and stays. It also drops a repair whose files a
+ * so they can wait for hours. A resume from a named job is meant to repeat work, and stays. It also drops a resume whose files a
  * later chain run overwrites. It must advance before the tasks that
  * start runs.
  */

@@ -18,6 +18,7 @@ import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.queue.DropReason;
@@ -61,10 +62,7 @@ record FollowerStarter(
                 decision.undo().run();
             }
         } else if (verdict.isNotNeeded()) {
-            ChainStep untaken = step.withJoined(joined).notNeeded(verdict.reason(), 0);
-            if (!leaveOutOrFail(chain, follower, untaken, now)) {
-                decision.undo().run();
-            }
+            leaveOut(chain, follower, step.withJoined(joined).notNeeded(verdict.reason(), 0), now);
         } else if (verdict.state() != StepState.WAITING
                 || known.filter(old -> old.isHeld() == step.isHeld()).isEmpty()) {
             // No gap. Not skipped either, or a resume would start it without its parents once it is enabled.
@@ -76,23 +74,8 @@ record FollowerStarter(
         }
     }
 
-    /**
-     * Returns false if the step has failed, since leaving it out would drop undone work (protocol P52). That is no missed run: the
-     * work was undone before, and is reported as that.
-     */
-    private boolean leaveOutOrFail(OpenChainRun chain, JobEntry entry, ChainStep step, Instant now) {
-        Optional<StepReason> lost = reopener().reviewer(chain).lostBranch(step);
-        lost.ifPresentOrElse(
-                why -> chains.record(chain, step.become(StepState.FAILED, why)),
-                () -> leaveOut(chain, entry, step, now));
-        return lost.isEmpty();
-    }
-
-    private BranchReopener reopener() {
-        return new BranchReopener(parents.jobs(), chains, writes);
-    }
-
     private void leaveOut(OpenChainRun chain, JobEntry entry, ChainStep step, Instant now) {
+        chain.setMayMixConditions(true);
         chains.record(chain, step);
         new RunWatch(parents.jobs(), writes).doneWithoutRun(entry, chain.run(), now);
     }
@@ -125,6 +108,37 @@ record FollowerStarter(
             chains.put(chain, ChainStep.of(entry.job(), StepState.SKIPPED, StepReason.of(StepReason.ADDED)));
             writes.endStep();
         }
+    }
+
+    /**
+     * Marks the untaken branches that today's conditions would take, so that the chain run ends as incomplete. If two branches swap
+     * their values after one of them was judged, both are left out, and it would succeed without its work. Call it once all have ended.
+     */
+    void recordEdited(OpenChainRun chain) {
+        List<ChainStep> edited = chain.steps().stream()
+                .filter(step -> chain.mayMixConditions() && step.reason().code().equals(StepReason.WHEN))
+                .filter(step -> parents.jobs()
+                        .find(step)
+                        .filter(entry -> wouldStart(chain, entry, step))
+                        .isPresent())
+                .toList();
+        for (ChainStep step : edited) {
+            chains.put(chain, step.become(StepState.SKIPPED, StepReason.of(StepReason.EDITED)));
+            writes.endStep();
+        }
+    }
+
+    private boolean wouldStart(OpenChainRun chain, JobEntry entry, ChainStep step) {
+        JobDefinition job = entry.definition();
+        Map<JobName, ParentEnd> ends = endsOf(chain, entry, step);
+        return !job.disabledOrRetired()
+                && JoinRule.elsewhere(job.needs(), ends)
+                                .judge(job.get(JobFields.JOIN), Map.of())
+                                .state()
+                        == StepState.READY
+                && new BranchRule(job, ends)
+                        .whyNot(inputs.inputOf(chain, entry).params())
+                        .isEmpty();
     }
 
     /** Starts a job again for a resume, however its parents ended. Only {@code when} is judged again. */
@@ -167,7 +181,7 @@ record FollowerStarter(
     /** Submits the run, with the results of the parents that have ended. Returns false if its work stays undone. */
     private boolean start(OpenChainRun chain, JobEntry entry, ChainStep step, PendingRun run, Instant now) {
         Map<JobName, ParentEnd> ends = endsOf(chain, entry, step);
-        boolean isRestart = chain.step(entry.name()).map(ChainStep::state).equals(Optional.of(StepState.READY));
+
         // Written before the run: a large group is stored in parts, and the step and the join belong to the first.
         chains.record(chain, step.become(StepState.QUEUED, StepReason.NONE));
         RunInput plain = inputs.inputOf(chain, entry); // inherits from the ends that the step has joined
@@ -178,7 +192,8 @@ record FollowerStarter(
                     .mapToLong(parent -> numbered.get(parent).group())
                     .findFirst()
                     .orElse(0);
-            return settleFork(chain, entry, step.notNeeded(refusal.get(), group), isRestart, now);
+            leaveOut(chain, entry, step.notNeeded(refusal.get(), group), now);
+            return true;
         } else if (refusal.isPresent() && !isInactive(entry, run.withInput(plain), now)) {
             chains.record(chain, step.become(StepState.FAILED, refusal.get()));
             admission.drop(
@@ -201,37 +216,6 @@ record FollowerStarter(
         }
         return !(admission.submit(entry, run.withInput(InputResolver.withParents(input, entry, ends)), now)
                 instanceof AdmissionResult.Skipped);
-    }
-
-    /**
-     * Leaves the step out, and starts the branches that an edit has put in its place. A first judgement can be part of a
-     * parent's commit, which has no room for the steps of other branches, so the step is then only made ready for a restart.
-     *
-     * @return false if its work stays undone
-     */
-    private boolean settleFork(OpenChainRun chain, JobEntry entry, ChainStep untaken, boolean isRestart, Instant now) {
-        List<ChainStep> taken =
-                reopener().reviewer(chain).takenInsteadOf(untaken, untaken.reason(), chain.steps()).stream()
-                        .filter(branch -> isNeeded(chain, branch))
-                        .toList();
-        if (taken.isEmpty()) {
-            return leaveOutOrFail(chain, entry, untaken, now);
-        }
-        chains.put(chain, untaken.become(StepState.READY, StepReason.NONE)); // a new leader goes on from here
-        if (isRestart) {
-            reopener().reopen(chain, taken);
-            leaveOut(chain, entry, untaken, now);
-        }
-        return true;
-    }
-
-    /** By the very inputs that its start would get. Two branches that were left out again would reopen each other for ever. */
-    private boolean isNeeded(OpenChainRun chain, ChainStep branch) {
-        JobEntry entry = parents.jobs().find(branch).orElseThrow();
-        return new BranchRule(entry.definition(), endsOf(chain, entry, branch))
-                .whyNot(inputs.inputOf(chain, entry).params())
-                .filter(why -> why.code().equals(StepReason.WHEN))
-                .isEmpty();
     }
 
     private static Map<JobName, ParentEnd> endsOf(OpenChainRun chain, JobEntry entry, ChainStep step) {

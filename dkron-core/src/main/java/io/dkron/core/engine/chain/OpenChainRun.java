@@ -24,6 +24,7 @@ final class OpenChainRun {
     private final Set<JobName> held = new TreeSet<>();
     private final SortedSet<JobName> entryPoints = new TreeSet<>();
     private ChainRun run;
+    private boolean mayMixConditions = true;
 
     OpenChainRun(ChainRun run) {
         this.run = run;
@@ -102,5 +103,17 @@ final class OpenChainRun {
     /** A live view of the jobs whose steps are {@linkplain ChainStep#isHeld held}. */
     Set<JobName> held() {
         return Collections.unmodifiableSet(held);
+    }
+
+    /**
+     * Whether a step may have been left out since it last began. A resume that leaves none out has not judged any fork again, so an
+     * edit of the untaken branches does not concern it. A new leader cannot know, and assumes so.
+     */
+    boolean mayMixConditions() {
+        return mayMixConditions;
+    }
+
+    void setMayMixConditions(boolean value) {
+        mayMixConditions = value;
     }
 }

@@ -246,6 +246,9 @@ final class OpenChainRuns {
         ChainRun ended = chain.run().ended(chain.steps(), now);
         put(chain, ended);
         writes.put(StoredKinds.CHAIN_RUNS, chain.id(), ended);
+        chain.step(ended.root())
+                .flatMap(jobs::find)
+                .ifPresent(root -> outcomes.chainEnded(root, ended, unitOf(chain, root), chain.steps()));
         revised.replace(chain.id(), ended);
         return ended;
     }

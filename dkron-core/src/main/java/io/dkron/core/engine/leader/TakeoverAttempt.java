@@ -93,8 +93,7 @@ public final class TakeoverAttempt {
             return switch (store.commit(batch)) {
                 case CommitResult.Committed(long version)
                 when !mine.format().equals(StoreFormat.CURRENT) -> {
-                    StoreMigration.run(
-                            store, layout.keys(), new FencedWriter(store, layout.keys(), mine, version), now);
+                    StoreMigration.run(store, layout, new FencedWriter(store, layout.keys(), mine, version), now);
                     yield run(
                             store,
                             layout,

@@ -22,7 +22,6 @@ import io.dkron.core.job.Lineage;
 import io.dkron.core.problem.Validated;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -78,8 +77,7 @@ public final class BackfillRequests {
         if (!planned.problems().isEmpty()) {
             return new Outcome.Invalid(planned.problems());
         }
-        BackfillPlan plan = planned.orThrow()
-                .guardedBy(event.draft().map(BackfillDraft::guards).orElse(Map.of()));
+        BackfillPlan plan = planned.orThrow();
 
         Backfill backfill = new Backfill(
                 id,

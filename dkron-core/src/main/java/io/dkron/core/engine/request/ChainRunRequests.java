@@ -180,9 +180,10 @@ public record ChainRunRequests(
         if (undone.stream().anyMatch(step -> resumer.mayBeDoneSince(resume.records(), step))) {
             return Optional.of(Outcome.NotResumable.UNCONFIRMED);
         }
-        if (resumer.isOverwritten(resume.records().run())) {
-            return Optional.of(new Outcome.NotResumable(
-                    "A later run may have overwritten the files that it reads. Repair it again."));
+        if (resume.from().isEmpty() && resumer.isOverwritten(resume.records().run())) {
+            return Optional.of(
+                    new Outcome.NotResumable(
+                            "A later run may have overwritten the files that it reads. Repair that day to see where it has to start."));
         }
         return resumer.lost(resume.records(), resume.from(), caller)
                 .map(

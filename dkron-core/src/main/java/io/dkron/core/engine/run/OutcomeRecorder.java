@@ -18,14 +18,15 @@ import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.UsedRun;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.outcome.DayRecord;
 import io.dkron.core.outcome.OutcomeEntry;
 import io.dkron.core.outcome.OutcomeRecord;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Stores the outcome of each run, mark and decision not to run, in the step that decides it (protocol P51). It reads nothing.
@@ -123,14 +124,10 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
         if (unit.isBesideSchedule() || !success) {
             return unit.isBesideSchedule();
         }
-        Instant since = unit.isDated() ? unit.at().minus(WorkUnit.DATE_MARGIN) : unit.at();
-        boolean mayHaveRecord = entry.state()
-                        .lastOutcome()
-                        .filter(last -> !last.isBefore(since))
-                        .isPresent()
+        boolean mayHaveRecord = isSince(entry.state().lastOutcome(), unit)
                 || (unit.isDated()
                         && entry.state().missed().stream()
-                                .anyMatch(miss -> miss.last().isAfter(since)));
+                                .anyMatch(miss -> miss.last().isAfter(earliest(unit))));
         return !mayHaveRecord && (unit.isRequested() || first.trigger() == Trigger.SCHEDULE);
     }
 
@@ -147,6 +144,29 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
                 entry,
                 OutcomeRecord.ofStep(
                         chain, step, step.unit().orElseThrow(), entry.state().lastNumber(), stamp()));
+    }
+
+    /** Stores which steps the day had if the chain run has left work undone, and otherwise deletes that record. */
+    public void chainEnded(JobEntry root, ChainRun run, WorkUnit unit, Collection<ChainStep> steps) {
+        String name = OutcomeEntry.prefixOf(root.state().uid()) + DayRecord.keyOf(unit);
+        Optional<DayRecord> day = DayRecord.of(run, unit, steps);
+        if (day.isPresent()) {
+            writes.put(StoredKinds.OUTCOMES, name, day.get());
+            maintenance.written(name);
+            noteUndone(root, unit.at());
+        } else if (run.isRerun()
+                || isSince(root.state().lastUndone(), unit)) { // so a healthy pipeline writes no further key
+            writes.delete(StoredKinds.OUTCOMES, name);
+        }
+    }
+
+    /** Whether a record of that time can be one of this unit. */
+    private static boolean isSince(Optional<Instant> time, WorkUnit unit) {
+        return time.filter(last -> !last.isBefore(earliest(unit))).isPresent();
+    }
+
+    private static Instant earliest(WorkUnit unit) {
+        return unit.isDated() ? unit.at().minus(WorkUnit.DATE_MARGIN) : unit.at();
     }
 
     /** A mark gets a new number, so it counts before all runs so far, through whichever chain run it came. */
@@ -197,12 +217,17 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
 
     private void noteInJob(JobEntry entry, OutcomeRecord outcome) {
         Instant at = outcome.unit().at();
-        Predicate<Optional<Instant>> isNewer = last -> last.map(at::isAfter).orElse(true);
-        if (isNewer.test(entry.state().lastOutcome())) {
+        if (entry.state().lastOutcome().map(at::isAfter).orElse(true)) {
             entry.set(entry.state().with().lastOutcome(at));
             writes.put(entry.job());
         }
-        if (!outcome.end().countsAsSuccess() && isNewer.test(entry.state().lastUndone())) {
+        if (!outcome.end().countsAsSuccess()) {
+            noteUndone(entry, at);
+        }
+    }
+
+    private void noteUndone(JobEntry entry, Instant at) {
+        if (entry.state().lastUndone().map(at::isAfter).orElse(true)) {
             entry.set(entry.state().with().lastUndone(at));
             writes.put(entry.job());
         }

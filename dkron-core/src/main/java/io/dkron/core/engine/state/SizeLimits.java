@@ -79,7 +79,6 @@ public final class SizeLimits {
                         && input.task().isEmpty()
                         && input.used().size() < 2
                         && input.context().parents().size() < 2
-                        && input.context().guard().steps().isEmpty()
                 ? 0
                 : RunInputJson.write(input).length;
     }

@@ -119,8 +119,16 @@ public class BackfillsResource {
     public CompletionStage<Response> start(
             @Context HttpServletRequest http, @PathParam("job") String job, InputStream body) {
         Call call = Call.of(http);
-        Validated<BackfillRequest> wanted =
-                BackfillRequest.parse(Json.object(Json.readSent(Bodies.read(body, MAX_BODY))));
+        Map<String, Object> fields = new LinkedHashMap<>(Json.object(Json.readSent(Bodies.read(body, MAX_BODY))));
+        // Like any other run of the job, it starts the followers unless the caller says otherwise.
+        if (fields.getOrDefault("chain", Json.NULL) == Json.NULL) {
+            fields.put(
+                    "chain",
+                    jobs.find(new JobName(job))
+                            .filter(found -> !found.dependents().isEmpty())
+                            .isPresent());
+        }
+        Validated<BackfillRequest> wanted = BackfillRequest.parse(fields);
         if (!wanted.problems().isEmpty()) {
             throw ApiProblem.fields(ProblemType.INVALID_BACKFILL, wanted.problems());
         }

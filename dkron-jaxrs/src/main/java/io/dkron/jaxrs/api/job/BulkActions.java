@@ -87,15 +87,12 @@ public class BulkActions {
     private Map<String, Action> actions(Call call) {
         return Map.of(
                 "run",
-                        (job, request, condition) -> executions
-                                .run(
-                                        request,
-                                        job,
-                                        call.v1(),
-                                        runs.withRecordedUnit(job, RunInput.NONE),
-                                        condition,
-                                        Duration.ZERO)
-                                .thenApply(RunAnswer::outcome),
+                        (job, request, condition) -> runs.missingInputs(call, job)
+                                .map(problem -> CompletableFuture.<Outcome>completedStage(
+                                        new Outcome.Invalid(List.of(problem))))
+                                .orElseGet(() -> executions
+                                        .run(request, job, call.v1(), RunInput.NONE, condition, Duration.ZERO)
+                                        .thenApply(RunAnswer::outcome)),
                 "enable", (job, request, condition) -> jobs.toggle(request, job, condition, Optional.of(false)),
                 "disable", (job, request, condition) -> jobs.toggle(request, job, condition, Optional.of(true)),
                 "delete", (job, request, condition) -> jobs.delete(request, job, condition, false));

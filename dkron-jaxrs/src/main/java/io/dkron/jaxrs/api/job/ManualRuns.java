@@ -7,12 +7,12 @@ import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
+import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.problem.Problem;
-import io.dkron.core.verdict.BranchGuardBuilder;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
@@ -22,6 +22,7 @@ import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemAnswers;
 import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.server.service.execution.ExecutionService;
 import io.dkron.server.service.execution.RunAnswer;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.queue.ManualRunService;
@@ -30,6 +31,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.core.Response;
 import java.io.InputStream;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -52,6 +54,9 @@ public class ManualRuns {
     @Inject
     private SituationService situations;
 
+    @Inject
+    private ExecutionService executions;
+
     /**
      * Starts a run, and waits for its end as long as the client wants.
      *
@@ -64,6 +69,9 @@ public class ManualRuns {
                 Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY)),
                 name,
                 jobs.find(name).map(found -> found.job().definition()));
+        missingInputs(call, name).ifPresent(problem -> {
+            throw RunBody.invalid(List.of(problem));
+        });
         RunInput input = withRecordedUnit(name, sent.input());
         Request request = Headers.request(call);
         boolean evenDisabled = call.v1();
@@ -80,12 +88,33 @@ public class ManualRuns {
                         .thenApply(response -> withWarnings(response, sent.warnings())));
     }
 
-    /** A time that names recorded work means that work, with its date, whatever has been edited since. Its undone steps are guarded. */
-    RunInput withRecordedUnit(JobName name, RunInput input) {
+    /** A time that names recorded work means that work, with its date, whatever has been edited since. */
+    private RunInput withRecordedUnit(JobName name, RunInput input) {
         return jobs.find(name)
-                .filter(found -> input.at().isPresent() || !found.dependents().isEmpty())
-                .map(found -> new BranchGuardBuilder(situations.verdicts().reader()).forRun(found.job(), input))
+                .filter(found -> input.at().isPresent())
+                .map(found -> situations.verdicts().reader().withRecordedUnit(found.job(), input))
                 .orElse(input);
+    }
+
+    /** A manual run follows no run of its parents. If those give results, it would work with empty values, and could succeed with them. */
+    Optional<Problem> missingInputs(Call call, JobName name) {
+        boolean hasInputs = jobs.find(name).stream()
+                .map(found -> found.job().definition())
+                .filter(job -> job.hasParents() && call.caller().may(Role.RUN, job))
+                .flatMap(job -> job.parents().stream())
+                .flatMap(parent -> executions.list(parent).orElse(List.of()).stream())
+                .anyMatch(run -> !run.result().isEmpty());
+        if (!hasInputs) {
+            return Optional.empty();
+        }
+        String advice = executions.list(name).orElse(List.of()).stream()
+                .filter(run -> !run.input().upstream().isEmpty())
+                .max(Comparator.comparingLong(Execution::group))
+                .map(run -> "To repeat its last run with them: dkron chain resume "
+                        + run.input().chain() + " --from " + name)
+                .orElse("Run the first job of its pipeline, or repair a day.");
+        return Optional.of(new Problem(
+                "", name + " gets results from its parents, and a manual run would start without them. " + advice));
     }
 
     private static Response withWarnings(Response response, List<String> warnings) {

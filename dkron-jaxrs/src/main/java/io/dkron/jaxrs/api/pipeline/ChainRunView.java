@@ -122,7 +122,7 @@ final class ChainRunView {
     }
 
     /** The steps of a root with {@code overlap_scope} are likely to share files, which its later runs have overwritten. */
-    Stream<String> overwriteWarning(Optional<JobName> from) {
+    private Stream<String> overwriteWarning(Optional<JobName> from) {
         return Stream.ofNullable(visible.get(run.root()))
                 .filter(step -> step.state() == StepState.SUCCESS && !from.equals(Optional.of(run.root())))
                 .flatMap(step -> step.run().stream())
@@ -217,7 +217,13 @@ final class ChainRunView {
                 .name("restarts")
                 .startArray();
         restarts().forEach(job -> json.text(job.value()));
-        json.endArray().name("jobs").startArray();
+        json.endArray();
+        if (state() != ChainRun.State.SUCCESS) {
+            explainer
+                    .changedDay(run, visible.values())
+                    .ifPresent(day -> json.name("changed").value(ChangedDayJson.of(day, explainer.advisor())));
+        }
+        json.name("jobs").startArray();
         visibleSteps().forEach(step -> write(json, step, waits));
         json.endArray().endObject();
     }

@@ -192,7 +192,7 @@ public class ChainRunsResource {
         }
         List<String> warnings = new ArrayList<>(view.resumeWarnings(from));
         dropping.ifPresent(warnings::add);
-        warnings.addAll(explainer.branchWarnings(records, from));
+
         warnings.addAll(explainer.newParentWarnings(records, from));
         if (isDryRun) {
             List<String> restarts = from.map(List::of).orElseGet(view::plannedRestarts).stream()

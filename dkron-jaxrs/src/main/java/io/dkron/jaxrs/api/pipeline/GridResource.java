@@ -4,6 +4,10 @@ import io.dkron.core.access.Role;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.json.Json;
+import io.dkron.core.time.Rfc3339;
+import io.dkron.core.verdict.ChangedDay;
+import io.dkron.core.verdict.RerunAdvisor;
+import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
@@ -25,6 +29,7 @@ import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The verdicts of all visible jobs of a pipeline. */
 @Path("v1/jobs/{job}/grid")
@@ -46,11 +51,21 @@ public class GridResource {
         in.check();
         PipelineFinder finder = new PipelineFinder(jobs, JobVisibility.of(call, jobs));
         VerdictReader verdicts = situations.verdicts().reader();
-        List<Map<String, Object>> rows = new InstantSelector(verdicts, range)
-                .select(finder.of(finder.visible(name)), last).entrySet().stream()
+        Map<Job, List<WorkUnit>> selected =
+                new InstantSelector(verdicts, range).select(finder.of(finder.visible(name)), last);
+        Stream<Verdict> shown = selected.entrySet().stream()
+                .flatMap(each -> each.getValue().stream().map(unit -> verdicts.of(each.getKey(), unit)));
+        List<ChangedDay> changed = verdicts.changedDays(shown).stream()
+                .filter(day -> !day.isUnderWay())
+                .toList();
+        Map<String, Object> grid = new LinkedHashMap<>();
+        grid.put(
+                "jobs",
+                selected.entrySet().stream()
                         .map(each -> row(verdicts, each.getKey(), each.getValue()))
-                        .toList();
-        return call.ok(Json.write(Map.of("jobs", rows))).build();
+                        .toList());
+        grid.put("changed", ChangedDayJson.of(changed, new RerunAdvisor(verdicts, call.caller())));
+        return call.ok(Json.write(grid)).build();
     }
 
     private static Map<String, Object> row(VerdictReader verdicts, Job job, List<WorkUnit> instants) {
@@ -58,6 +73,7 @@ public class GridResource {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("name", job.name().value());
         row.put("timezone", zone.equals(ZoneOffset.UTC) ? "UTC" : zone.getId());
+        verdicts.firstRecorded(job).ifPresent(at -> row.put("first_recorded", Rfc3339.format(at)));
         row.put("instants", VerdictJson.of(verdicts, job, instants));
         return row;
     }

@@ -1,5 +1,6 @@
 package io.dkron.jaxrs.api.pipeline;
 
+import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.problem.Problems;
@@ -20,9 +21,10 @@ import java.util.stream.Collectors;
  *
  * @param only the instants of the range that are wanted; empty for all
  * @param included the states that are not repaired unless they are named
+ * @param start the jobs from which changed days are to run
  */
-record RepairBody(InstantRange range, Set<Instant> only, Set<VerdictState> included) {
-    private static final List<String> FIELDS = List.of("from", "to", "instants", "include");
+record RepairBody(InstantRange range, Set<Instant> only, Set<VerdictState> included, Set<JobName> start) {
+    private static final List<String> FIELDS = List.of("from", "to", "instants", "include", "start");
     private static final Map<String, VerdictState> INCLUDED = Map.of(
             "unknown", VerdictState.UNKNOWN, "cancelled", VerdictState.CANCELLED, "added", VerdictState.NOT_NEEDED);
 
@@ -50,10 +52,19 @@ record RepairBody(InstantRange range, Set<Instant> only, Set<VerdictState> inclu
                 named.stream().distinct().count() == included.size(),
                 "include",
                 "may have only unknown, cancelled and added");
+        List<Object> start = in.list("start");
+        problems.unless(
+                start.stream().allMatch(name -> name instanceof String text && !text.isEmpty()),
+                "start",
+                "must be a list of job names");
         if (!problems.isEmpty()) {
             throw ApiProblem.fields(ProblemType.VALIDATION, problems.list());
         }
-        return new RepairBody(range, only.stream().map(Optional::orElseThrow).collect(Collectors.toSet()), included);
+        return new RepairBody(
+                range,
+                only.stream().map(Optional::orElseThrow).collect(Collectors.toSet()),
+                included,
+                start.stream().map(name -> new JobName(name.toString())).collect(Collectors.toSet()));
     }
 
     boolean wants(Instant at) {

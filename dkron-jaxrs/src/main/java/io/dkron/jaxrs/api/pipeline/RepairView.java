@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The response to a repair or its dry run. @param added how many verdicts of inserted steps it leaves out */
-record RepairView(RepairPlan plan, long added, List<String> warnings) {
+record RepairView(RepairPlan plan, long added, List<Map<String, Object>> changed, List<String> warnings) {
     Map<String, Object> planned() {
         Stream<Map<String, Object>> resumes = plan.resumes().stream()
                 .flatMap(resume -> rows(
@@ -80,6 +80,7 @@ record RepairView(RepairPlan plan, long added, List<String> warnings) {
                         .flatMap(left -> rows(List.of(left.verdict()), Map.of("message", left.why())))
                         .toList());
         json.put("refused", refused);
+        json.put("changed", changed);
         json.put("added", added);
         json.put("warnings", warnings);
         return json;

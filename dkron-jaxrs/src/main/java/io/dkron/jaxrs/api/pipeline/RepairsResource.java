@@ -1,16 +1,14 @@
 package io.dkron.jaxrs.api.pipeline;
 
 import io.dkron.core.access.Role;
-import io.dkron.core.chain.BranchRule;
 import io.dkron.core.engine.Request;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
-import io.dkron.core.situation.ChainRunExplainer;
 import io.dkron.core.time.Rfc3339;
 import io.dkron.core.verdict.RepairPlan;
-import io.dkron.core.verdict.ResumePreparer;
+import io.dkron.core.verdict.RerunAdvisor;
 import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.jaxrs.access.JobVisibility;
@@ -41,7 +39,6 @@ import jakarta.ws.rs.core.Response;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -82,10 +79,14 @@ public class RepairsResource {
         VerdictReader verdicts = situations.verdicts().reader();
         Map<Job, List<WorkUnit>> selected =
                 new InstantSelector(verdicts, wanted.range()).select(finder.of(finder.visible(name)), 1);
+        if (!selected.keySet().stream().map(Job::name).toList().containsAll(wanted.start())) {
+            throw ApiProblem.fields(
+                    ProblemType.VALIDATION, List.of(new Problem("start", "must name only jobs of this pipeline")));
+        }
         selected.replaceAll((job, units) ->
                 units.stream().filter(unit -> wanted.wants(unit.at())).toList());
         RepairPlan plan = situations
-                .repairPlanner(verdicts, call.caller(), wanted.included())
+                .repairPlanner(verdicts, call.caller(), wanted.included(), wanted.start())
                 .plan(selected);
         if (plan.resumes().size() + plan.backfills().size() > MAX_STARTS) {
             throw ApiProblem.fields(
@@ -105,7 +106,11 @@ public class RepairsResource {
                                                             .at()))
                                             .collect(Collectors.joining()))));
         }
-        RepairView view = new RepairView(plan, addedAndLeft(selected, plan, verdicts), warnings(call, plan, verdicts));
+        RepairView view = new RepairView(
+                plan,
+                addedAndLeft(selected, plan, verdicts),
+                ChangedDayJson.of(plan.changed(), new RerunAdvisor(verdicts, call.caller())),
+                warnings(call, plan));
         if (call.query().flag("dry_run")) {
             return CompletableFuture.completedStage(
                     call.ok(Json.write(view.planned())).build());
@@ -129,19 +134,8 @@ public class RepairsResource {
                         .count();
     }
 
-    private List<String> warnings(Call call, RepairPlan plan, VerdictReader verdicts) {
-        JobVisibility sight = JobVisibility.of(call, jobs);
-        ChainRunExplainer explainer = situations.chainRunExplainer(call.caller());
-        Stream<String> ofResumes = plan.resumes().stream()
-                .filter(resume -> !resume.jobs().contains(resume.chain().run().root()))
-                .flatMap(resume -> new ChainRunView(
-                                resume.chain().run(),
-                                List.copyOf(resume.chain().steps().values()),
-                                jobs::find,
-                                sight,
-                                explainer)
-                        .overwriteWarning(Optional.empty()));
-        Stream<String> ofBackfills = plan.backfills().stream()
+    private List<String> warnings(Call call, RepairPlan plan) {
+        return plan.backfills().stream()
                 .flatMap(range ->
                         pipelines
                                 .ofRepair(
@@ -150,19 +144,7 @@ public class RepairsResource {
                                         range.verdicts().stream()
                                                 .map(Verdict::at)
                                                 .toList())
-                                .stream());
-        // Spares other pipelines a second reading of each chain run.
-        boolean hasConditions = Stream.concat(plan.starts(), plan.follows().stream())
-                .map(Verdict::job)
-                .distinct()
-                .flatMap(job -> jobs.find(job).stream())
-                .anyMatch(found -> BranchRule.appliesTo(found.job().definition()));
-        Stream<String> ofBranches = (hasConditions ? plan.resumes() : List.<RepairPlan.Resume>of())
-                .stream()
-                        .map(resume -> new ResumePreparer(verdicts).prepare(resume, chains.stored()::records))
-                        .flatMap(records -> explainer.branchWarnings(records, Optional.empty()).stream());
-        return Stream.of(ofResumes, ofBranches, ofBackfills)
-                .flatMap(each -> each)
+                                .stream())
                 .distinct()
                 .toList();
     }

@@ -94,7 +94,7 @@ public class PipelineChecker {
         }
     }
 
-    /** Ask before the deletion. A renamed step is a new job, so the old one's undone days would vanish unnoticed. */
+    /** Ask before the deletion. The step's own verdicts go with it. */
     public List<String> ofDeletion(Call call, JobName name) {
         try {
             List<String> days = beforeSave(call, name).stream()
@@ -109,10 +109,9 @@ public class PipelineChecker {
             String more = days.size() > MAX_NAMED_DAYS ? " and earlier days" : "";
             return days.isEmpty()
                     ? List.of()
-                    : List.of(
-                            name + " was not done for "
-                                    + String.join(", ", days.subList(0, Math.min(MAX_NAMED_DAYS, days.size()))) + more
-                                    + "; a step that replaces it does not know that, so repair exactly these days and include added steps");
+                    : List.of(name + " was not done for "
+                            + String.join(", ", days.subList(0, Math.min(MAX_NAMED_DAYS, days.size()))) + more
+                            + "; those days stay undone, and a repair asks where to start them");
         } catch (NotLoadedException | StoreException e) { // the leader can delete it all the same
             LOG.log(Level.DEBUG, "verdicts of a deleted job not checked", e);
             return List.of();

@@ -32,7 +32,7 @@ paths:
                 to: {type: string, description: likewise; included}
                 parallel: {type: integer, minimum: 1, maximum: 100, default: 1}
                 only: {type: string, enum: ['', missed, failed]}
-                chain: {type: boolean}
+                chain: {type: boolean, description: whether the followers run too; by default true if the job has any}
                 params: {type: object, additionalProperties: true}
       responses:
         '201':

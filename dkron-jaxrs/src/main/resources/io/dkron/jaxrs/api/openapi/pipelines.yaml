@@ -311,7 +311,12 @@ paths:
                       properties:
                         name: {type: string}
                         timezone: {type: string, description: of its days}
+                        first_recorded:
+                          type: string
+                          format: date-time
+                          description: its first instant that was run or missed, or else its creation; absent if older records have expired
                         instants: {type: array, items: {$ref: '#/components/schemas/Verdict'}}
+                  changed: {type: array, items: {$ref: '#/components/schemas/ChangedDay'}}
         default: {$ref: '#/components/responses/Problem'}
 
   /v1/jobs/{job}/repairs:
@@ -334,6 +339,7 @@ paths:
                 to: {type: string, description: likewise; included}
                 instants: {type: array, items: {type: string, format: date-time}, description: only these of that time}
                 include: {type: array, items: {type: string, enum: [unknown, cancelled, added]}}
+                start: {type: array, items: {type: string}, description: the jobs from which the changed days are to run}
       responses:
         '200':
           description: what it started, or would
@@ -346,6 +352,7 @@ paths:
                   follows: {type: array, items: {$ref: '#/components/schemas/RepairItem'}}
                   left: {type: array, items: {$ref: '#/components/schemas/RepairItem'}}
                   refused: {type: array, items: {$ref: '#/components/schemas/RepairItem'}}
+                  changed: {type: array, items: {$ref: '#/components/schemas/ChangedDay'}}
                   added: {type: integer, description: how many verdicts of inserted steps it leaves out}
                   warnings: {type: array, items: {type: string}}
         default: {$ref: '#/components/responses/Problem'}
@@ -379,6 +386,17 @@ components:
         started_at: {type: string, format: date-time}
         finished_at: {type: string, format: date-time}
         marked: {type: string, description: 'who has marked its failure as done, and why'}
+    ChangedDay:
+      type: object
+      description: an undone day that starts only when a person has chosen where
+      required: [at, day, unit, reason, start, message]
+      properties:
+        at: {type: string, format: date-time, description: the instant of its first job}
+        day: {type: string, format: date}
+        unit: {type: string}
+        reason: {type: string, enum: [step-gone, left-out, files-overwritten]}
+        start: {type: array, items: {type: string}, description: the steps from which it would run completely; empty if there are none to offer}
+        message: {type: string, description: what has changed and what to do}
     RepairItem:
       type: object
       properties:
@@ -427,7 +445,7 @@ components:
                 description: >-
                   why it is in this state, such as parents, condition, overlap, inactive, added, not-in-chain-run,
                   independent-parent, later-instant, period-joined, params-differ, no-timezone, runs-under-way,
-                  ran-elsewhere, taken-over, outdated, when, missing-key, no-branch, chain-timeout or marked; lost also for a running step
+                  ran-elsewhere, taken-over, outdated, when, missing-key, edited, chain-timeout or marked; lost also for a running step
               waits_for: {type: array, items: {type: string}, description: the parents that have not ended}
               blocked_by:
                 type: array
@@ -452,4 +470,5 @@ components:
         restarts:
           type: array
           items: {type: string}
-          description: the jobs that the caller's resume would start; empty if it is repeated
+          description: the jobs that the caller's resume would start; empty if it is repeated or changed
+        changed: {$ref: '#/components/schemas/ChangedDay'}

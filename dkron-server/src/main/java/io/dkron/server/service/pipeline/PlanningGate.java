@@ -17,8 +17,6 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.Timetable;
 import io.dkron.core.kind.RecordCache;
 import io.dkron.core.problem.Problem;
-import io.dkron.core.verdict.BranchGuardBuilder;
-import io.dkron.core.verdict.GuardLimitException;
 import io.dkron.core.verdict.VerdictProvider;
 import io.dkron.server.service.route.LeaderRoute;
 import java.lang.System.Logger.Level;
@@ -108,9 +106,6 @@ public final class PlanningGate {
                         (any, failure) -> planning.compute(caller, (name, open) -> open == 1 ? null : open - 1))
                 .thenCompose(Function.identity())
                 .exceptionally(failure -> {
-                    if (failure.getCause() instanceof GuardLimitException refused) {
-                        return new Outcome.NotResumable(refused.getMessage());
-                    }
                     LOG.log(Level.ERROR, "schedule not computed for a request", failure);
                     return new Outcome.Unavailable(
                             request.id(), "the schedule could not be computed; see the leader's log");
@@ -119,13 +114,11 @@ public final class PlanningGate {
 
     private CompletionStage<Outcome> plan(LeaderRoute engine, Event.StartBackfill start, Job job) {
         BackfillDraft all = BackfillPlanner.draft(job, timetable(job), start.wanted(), clock.instant());
-        BackfillDraft selected = start.wanted().only() == BackfillRequest.Only.ALL
+        BackfillDraft draft = start.wanted().only() == BackfillRequest.Only.ALL
                         && start.origin() == Backfill.Origin.REQUEST
                 ? all
                 : source.verdicts().get().withoutCovered(job, start.wanted(), all, start.continues(), start.repairs());
-        BackfillDraft draft = start.wanted().chain()
-                ? new BranchGuardBuilder(source.verdicts().get().reader()).forBackfill(job, start.wanted(), selected)
-                : selected;
+
         if (start.dryRun()) {
             List<Problem> problems = BackfillHistory.of(
                             job, source.records().all(StoredKinds.BACKFILLS).values(), source.plans())

@@ -10,56 +10,58 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.JobName;
+import io.dkron.core.verdict.ChangedDay;
 import io.dkron.core.verdict.RepairPlan;
+import io.dkron.core.verdict.RerunAdvisor;
 import io.dkron.core.verdict.VerdictState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Repairs of days whose pipeline was edited since. */
-class BranchEditTest extends BranchFixture {
+/** Repairs of days whose conditions were edited since. {@link AddedStepTest} has the edits of steps. */
+class ChangedDayTest extends BranchFixture {
     private void takeLeft() {
         branches();
         chains.succeed("extract", Map.of("mode", "all"));
     }
 
-    private void assertLeftUndone(String command, String... undone) {
-        RepairPlan plan = pipeline.plan(2, 2, Caller.SYSTEM);
-        assertThat(plan.starts()).isEmpty();
-        assertThat(plan.left())
-                .anyMatch(left ->
-                        left.why().contains("takes no branch") && left.why().contains(command));
-        assertThat(plan.left())
-                .as("a second command would repeat jobs")
-                .allMatch(left -> !left.why().contains("dkron") || left.why().contains(command));
+    /** @param start empty text if it takes a new run */
+    private void assertAsks(String start, String... undone) {
+        assertThat(change()).endsWith(" [" + start + "]");
+        assertThat(planFrom().left()).anyMatch(left -> left.why().startsWith("the day has changed"));
         assertThat(pipeline.repair(2, 2)).isEmpty();
         for (ChainRun run : chains.all()) {
-            if (command.startsWith("--from ")) {
-                assertThat(resumeRefusal(run, command.split(" ")[1])).isEmpty();
-            }
             if (resumeRefusal(run).isEmpty()) {
                 assertThat(pipeline.resume(run)).as("nothing to resume").isInstanceOf(Outcome.NotResumable.class);
             } else {
-                assertThat(resumeRefusal(run)).get().asString().contains(command);
+                assertThat(resumeRefusal(run).orElseThrow())
+                        .endsWith(
+                                start.isEmpty()
+                                        ? "dkron job run extract --at 2026-03-02T02:00:00Z"
+                                        : "--start " + start.replace(" ", ""));
             }
         }
         assertThat(undone).allMatch(job -> pipeline.verdict(job, 2).state().needsRepair());
     }
 
     private void assertOnlyARerunOfExtractRepairs(String... undone) {
-        assertLeftUndone("--from extract", undone);
+        assertAsks("extract", undone);
 
-        pipeline.resume(pipeline.days.chain("extract", march(2, 2)), "extract");
+        assertThat(repairFrom("join")).isEmpty();
+        pipeline.commands(planFrom("extract")).forEach(Runnable::run);
         chains.succeed("extract", Map.of("mode", "new"));
         chains.succeed("right");
         chains.succeed("join");
         assertThat(verdict("join")).isEqualTo("success");
+        assertThat(change()).isEmpty();
     }
 
     @ParameterizedTest
@@ -74,11 +76,9 @@ class BranchEditTest extends BranchFixture {
 
         if (expired) {
             new StoreEditor(bench).expireChainRuns();
-            assertThat(pipeline.repair(2, 2)).doesNotContain("left 03-02");
-            assertThat(verdict("left")).isEqualTo("failed");
-        } else {
-            assertOnlyARerunOfExtractRepairs("left", "join");
         }
+
+        assertOnlyARerunOfExtractRepairs("left", "join");
     }
 
     @ParameterizedTest
@@ -105,17 +105,15 @@ class BranchEditTest extends BranchFixture {
         assertThat(resumeRefusal(chains.newest())).isEmpty();
         runs.save("left", when("everything"));
 
-        assertThat(resumeRefusal(chains.newest())).get().asString().contains("would leave out undone work");
-        assertThat(resumeRefusal(chains.newest(), "left")).isEqualTo(resumeRefusal(chains.newest()));
+        assertThat(resumeRefusal(chains.newest())).get().asString().contains("would leave out an undone step");
+        assertThat(resumeRefusal(chains.newest(), "left")).get().asString().endsWith("--from extract");
         assertThat(resumeRefusal(chains.newest(), "publish")).isEmpty();
         pipeline.resume(chains.newest(), "publish");
         chains.succeed("publish");
         assertThat(verdict("left")).isEqualTo("failed");
 
         runs.save("right", when("all"));
-        assertThat(resumeRefusal(chains.newest()))
-                .as("the other branch takes the value now")
-                .isEmpty();
+        assertThat(change()).as("although the other branch takes the value now").isEqualTo("left-out [extract]");
     }
 
     @Test
@@ -126,7 +124,7 @@ class BranchEditTest extends BranchFixture {
         assertThat(resumeRefusal(chains.newest(), "left")).isEmpty();
         runs.save("left", when("everything"));
 
-        assertThat(resumeRefusal(chains.newest(), "left")).get().asString().startsWith("left would not run again");
+        assertThat(resumeRefusal(chains.newest(), "left")).get().asString().endsWith("--from extract");
         assertThat(resumeRefusal(chains.newest())).isEmpty();
         assertThat(pipeline.during(() -> pipeline.resume(chains.newest()))).containsExactly("join 03-02");
     }
@@ -154,17 +152,6 @@ class BranchEditTest extends BranchFixture {
         edit("left", needs.replace("M", "everything"));
 
         assertThat(markRefusal("rates")).get().asString().endsWith("--from extract");
-    }
-
-    @Test
-    void p52AMarkIsRefusedIfTheResultOfTheFailedRunNoLongerTakesABranch() {
-        branches();
-        chains.report(chains.take("extract"), 1, Map.of("mode", "all"));
-        assertThat(markRefusal("extract")).isEmpty();
-        edit("left", when("everything"));
-        assertThat(markRefusal("extract")).get().asString().endsWith("--from extract");
-        edit("right", when("all"));
-        assertThat(markRefusal("extract")).isEmpty();
     }
 
     @Test
@@ -216,34 +203,8 @@ class BranchEditTest extends BranchFixture {
         chains.fail("left", 1);
         runs.save("left", both.replace("R", "europe") + when("everything"));
 
-        assertLeftUndone("dkron job run extract", "left");
+        assertAsks("", "left");
         assertThat(resumeRefusal(chains.newest(), "extract")).isPresent();
-    }
-
-    @Test
-    void p52AChoiceThatNoLongerExistsNeedsANewRun() {
-        String choice =
-                "'params':{'region':{'type':'choice','values':['R','us'],'default':'us','inherit':true}},'when':{'region':'R'}";
-        runs.save("extract", daily(2), "'params':{'region':{'default':'eu'}}");
-        runs.save("left", "'parent_job':'extract'", choice.replace("R", "eu"));
-        passUntil(2, 2);
-        chains.succeed("extract");
-        chains.fail("left", 1);
-        edit("left", "'parent_job':'extract'", choice.replace("R", "europe"));
-
-        assertLeftUndone("dkron job run extract", "left");
-    }
-
-    @Test
-    void p52ARerunDoesNotCloseASuccessfulGateAboveUndoneWork() {
-        regions();
-        chains.succeed("extract");
-        chains.succeed("left");
-        chains.fail("join", 1);
-        edit("left", inRegion("europe"));
-
-        assertThat(resumeRefusal(chains.newest(), "extract")).get().asString().contains("dkron job run extract");
-        assertThat(pipeline.repair(2, 2)).containsExactly("join 03-02");
     }
 
     @Test
@@ -257,10 +218,10 @@ class BranchEditTest extends BranchFixture {
         chains.succeed("left", Map.of("size", "big"));
         chains.fail("join", 1);
         runs.save("join", below.replace("S", "large"));
-        assertLeftUndone("--from left", "join");
+        assertAsks("left", "join");
 
         runs.save("left", when("everything"));
-        assertLeftUndone("--from extract", "join");
+        assertAsks("extract", "join");
     }
 
     private void renameLeft(String mode) {
@@ -280,33 +241,6 @@ class BranchEditTest extends BranchFixture {
     }
 
     @Test
-    void aRenamedStepThatHadFailedIsRepaired() {
-        takeLeft();
-        chains.fail("left", 1);
-        renameLeft("all");
-
-        assertThat(pipeline.repair(2, 2)).containsExactly("rates 03-02", "join 03-02");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aRenamedStepThatHadSucceededIsRepeatedOnlyOnRequest(boolean expired) {
-        takeLeft();
-        chains.succeed("left");
-        chains.fail("join", 1);
-        renameLeft("all");
-        if (expired) {
-            new StoreEditor(bench).expireChainRuns();
-        }
-
-        assertThat(pipeline.plan(2, 2, Caller.SYSTEM).left())
-                .singleElement()
-                .matches(left -> left.why().contains("include added"));
-        assertThat(pipeline.repair(2, 2)).isEmpty();
-        assertThat(pipeline.repair(2, 2, VerdictState.NOT_NEEDED)).containsExactly("rates 03-02", "join 03-02");
-    }
-
-    @Test
     void aNewBranchThatIsNotTakenDoesNotHoldUpARepair() {
         takeLeft();
         chains.succeed("left");
@@ -321,8 +255,8 @@ class BranchEditTest extends BranchFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"left,--from left", "rates,dkron job run extract --at 2026-03-02T02:00:00Z"})
-    void p52ARepairDoesNotDropAFailedJoinOfAnyParentWhoseValueWasRenamed(String starter, String command) {
+    @CsvSource({"left,'left, rates'", "rates,'left, rates'"})
+    void p52ARepairDoesNotDropAFailedJoinOfAnyParentWhoseValueWasRenamed(String starter, String start) {
         runs.save("extract", daily(2));
         runs.save("left", "'parent_job':'extract'");
         runs.save("rates", "'parent_job':'extract'");
@@ -335,7 +269,7 @@ class BranchEditTest extends BranchFixture {
         chains.fail("join", 1);
         runs.save("join", needs.replace("M", "everything"));
 
-        assertLeftUndone(command, "join");
+        assertAsks(start, "join");
 
         runs.save("join", needs.replace("M", "none"));
         assertThat(pipeline.repair(2, 2)).as("the other parent has that value").containsExactly("join 03-02");
@@ -357,20 +291,11 @@ class BranchEditTest extends BranchFixture {
             new StoreEditor(bench).expireChainRuns();
         }
 
-        assertLeftUndone("dkron job run extract --at 2026-03-02T02:00:00Z", "left", "join");
+        assertAsks("", "left", "join");
 
         assertThat(pipeline.during(() -> pipeline.request("extract", RunInput.NONE.withAt(march(2, 2)))))
                 .containsExactly("extract 03-02", "left 03-02", "join 03-02");
         assertThat(verdict("join")).isEqualTo("success");
-    }
-
-    @Test
-    void swappedConditionsOnAParameterAreRepairedByTheOtherBranch() {
-        failInRegion();
-        runs.save("left", inRegion("us"));
-        runs.save("right", inRegion("eu"));
-
-        assertThat(pipeline.repair(2, 2)).containsExactly("right 03-02", "join 03-02");
     }
 
     @ParameterizedTest
@@ -407,7 +332,7 @@ class BranchEditTest extends BranchFixture {
         runs.save("join", "'needs':[{'job':'right'},{'job':'publish'}]");
         bench.delete("left", false);
 
-        assertLeftUndone("--from extract", "join");
+        assertAsks("extract", "join");
     }
 
     @Test
@@ -418,7 +343,7 @@ class BranchEditTest extends BranchFixture {
         runs.save("left", when("everything"));
         runs.save("rates", when("all"));
 
-        assertLeftUndone("--from extract", "left", "join");
+        assertAsks("extract", "left", "join");
     }
 
     @Test
@@ -481,7 +406,7 @@ class BranchEditTest extends BranchFixture {
         edit("rates", "'parent_job':'extract'");
         edit("left", afterRates("everything"));
 
-        assertLeftUndone("--from extract", "left", "join");
+        assertAsks("extract", "left", "join");
     }
 
     private void holdUpLeft(String mode) {
@@ -497,7 +422,7 @@ class BranchEditTest extends BranchFixture {
         holdUpLeft("all");
         edit("left", afterRates("everything"));
 
-        assertLeftUndone("--from extract", "rates", "left", "join");
+        assertAsks("extract", "rates", "left", "join");
     }
 
     @Test
@@ -522,7 +447,7 @@ class BranchEditTest extends BranchFixture {
         assertThat(pipeline.repair(2, 2)).isEmpty();
 
         assertThat(verdict("left")).startsWith(stale ? "stale" : "failed");
-        assertLeftUndone("extract", "left", "join");
+        assertAsks("extract", "left", "join");
     }
 
     @Test
@@ -534,7 +459,7 @@ class BranchEditTest extends BranchFixture {
         new StoreEditor(bench).expireChainRuns();
         edit("left", when("everything"));
 
-        assertLeftUndone("dkron job run extract", "left", "join");
+        assertAsks("extract", "left", "join");
     }
 
     private void failAboveRegions() {
@@ -548,27 +473,7 @@ class BranchEditTest extends BranchFixture {
         edit("extract", daily(2), "'params':{'region':{'default':'europe'}}");
         edit("left", inRegion("europe"));
 
-        assertLeftUndone("dkron job run extract --at 2026-03-02T02:00:00Z", "extract", "left", "join");
-    }
-
-    @Test
-    void aFailedFirstJobIsRepairedAlthoughItsBranchesWereSwapped() {
-        failAboveRegions();
-        edit("left", inRegion("us"));
-        edit("right", inRegion("eu"));
-
-        assertThat(pipeline.repair(2, 2)).containsExactly("extract 03-02", "right 03-02", "join 03-02");
-    }
-
-    @Test
-    void aCallerWhoCannotSeeTheFirstJobGetsNoCommand() {
-        failInRegion();
-        edit("left", inRegion("europe"));
-        Caller limited = new Caller("anna", List.of(Grant.parse("run:left").orElseThrow()));
-
-        assertThat(pipeline.plan(2, 2, limited).left())
-                .anyMatch(left -> left.why().contains("the first job of the pipeline has to run again"))
-                .noneMatch(left -> left.why().contains("dkron"));
+        assertAsks("", "extract", "left", "join");
     }
 
     @Test
@@ -609,5 +514,39 @@ class BranchEditTest extends BranchFixture {
         assertThat(pipeline.repair(2, 2, VerdictState.CANCELLED)).isEmpty();
 
         assertThat(verdict("left")).isEqualTo("cancelled");
+    }
+
+    @Test
+    void aCallerWhoCannotSeeTheStepToStartFromGetsNoCommand() {
+        takeLeft();
+        chains.fail("left", 1);
+        edit("left", when("everything"));
+        RerunAdvisor advisor = new RerunAdvisor(
+                pipeline.reader.verdicts().reader(),
+                new Caller("anna", List.of(Grant.parse("run:left").orElseThrow())));
+
+        ChangedDay day = planFrom().changed().getFirst();
+
+        assertThat(advisor.startOf(day)).isEmpty();
+        assertThat(advisor.describe(day))
+                .contains("a job that you may not read")
+                .doesNotContain("extract");
+    }
+
+    @Test
+    void nothingBelowAChosenStepStartsIfTheCallerMayNotRunThatStep() {
+        takeLeft();
+        chains.fail("left", 1);
+        edit("left", when("everything"));
+        Caller limited = new Caller(
+                "anna",
+                Stream.of("read:*", "run:left")
+                        .map(grant -> Grant.parse(grant).orElseThrow())
+                        .toList());
+
+        RepairPlan plan = pipeline.planDays(List.of("extract", "left"), 2, 2, limited, Set.of("extract"));
+
+        assertThat(plan.starts()).isEmpty();
+        assertThat(plan.left()).extracting(RepairPlan.Left::why).contains("you lack the role run for it");
     }
 }
