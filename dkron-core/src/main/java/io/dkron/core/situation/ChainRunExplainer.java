@@ -78,9 +78,24 @@ public final class ChainRunExplainer {
 
     /** Why a chain run that has ended cannot simply be continued (protocol P52). */
     public Optional<ChangedDay> changedDay(ChainRun run, Collection<ChainStep> steps) {
-        return run.finishedAt().isPresent()
-                ? verdicts.changedDays(verdictsOf(run, steps).stream()).stream().findFirst()
-                : Optional.empty();
+        if (run.finishedAt().isEmpty()) {
+            return Optional.empty();
+        }
+        // Also the jobs that it has no step for, since a renamed one may have the only undone work.
+        List<JobName> own = steps.stream()
+                .flatMap(step -> jobs.of(step).stream())
+                .map(Job::name)
+                .toList();
+        Stream<Verdict> work =
+                Lineage.reachable(
+                                own,
+                                job -> jobs.dependents().apply(job).stream()
+                                        .filter(facts::isVisible)
+                                        .toList())
+                        .stream()
+                        .flatMap(job -> facts.jobs().apply(job).stream())
+                        .map(job -> verdicts.of(job, run));
+        return verdicts.changedDays(work).stream().findFirst();
     }
 
     public RerunAdvisor advisor() {

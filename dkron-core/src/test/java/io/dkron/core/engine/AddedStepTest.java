@@ -361,6 +361,7 @@ class AddedStepTest extends EditFixture {
         bench.delete("left", false);
 
         assertThat(verdict("right")).isEqualTo("not_reached added");
+        assertThat(resumeRefusal(chains.newest()).orElseThrow()).endsWith("--start right");
         assertThat(undoneJobs()).containsExactly("right");
         assertThat(repairFrom("right")).containsExactly("right 03-02");
         assertThat(undoneJobs()).isEmpty();
