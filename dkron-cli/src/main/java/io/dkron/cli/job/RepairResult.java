@@ -115,8 +115,14 @@ final class RepairResult {
     private boolean isLeft(Map<String, Object> verdict) {
         return REASONS.contains(Fields.text(verdict, "state"))
                 && !waitsFor(verdict, "schedule")
-                && Fields.time(verdict, "at").filter(firstRecorded::isAfter).isEmpty()
+                && !isBeforeFirstRecord(verdict)
                 && !(waitsFor(verdict, "parents") && notDue.contains(Fields.text(verdict, "day")));
+    }
+
+    /** Only an unknown day can be older than the pipeline. Any other state shows that it was due, perhaps for a hidden job. */
+    private boolean isBeforeFirstRecord(Map<String, Object> verdict) {
+        return Fields.text(verdict, "state").equals("unknown")
+                && Fields.time(verdict, "at").filter(firstRecorded::isAfter).isPresent();
     }
 
     private boolean needsRequest(Map<String, Object> verdict) {

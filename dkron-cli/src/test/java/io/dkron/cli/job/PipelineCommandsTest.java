@@ -84,6 +84,9 @@ class PipelineCommandsTest extends CommandTest {
 
         answer("{'starts':[]}", grid.formatted(1));
         dkron("chain", "repair", "load", "--from=a", "--to=b").ends(0);
+
+        answer("{'starts':[]}", grid.formatted(1).replace("unknown", "not_reached"));
+        dkron("chain", "repair", "load", "--from=a", "--to=b").ends(1);
     }
 
     @Test
