@@ -22,12 +22,15 @@ import org.junit.jupiter.api.Test;
 class EngineThreadsTest {
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicInteger created = new AtomicInteger();
+    private final Queue<Thread> all = new ConcurrentLinkedQueue<>();
     private final CountDownLatch blocked = new CountDownLatch(1);
     private final Queue<Runnable> scheduled = new ConcurrentLinkedQueue<>();
     private final EngineThreads threads = new EngineThreads(
             work -> {
                 created.incrementAndGet();
-                return new Thread(work);
+                Thread thread = new Thread(work);
+                all.add(thread);
+                return thread;
             },
             nanos::get,
             scheduled::add);
@@ -62,15 +65,14 @@ class EngineThreadsTest {
         blocked.countDown();
         Set<Thread> used = ConcurrentHashMap.newKeySet();
         for (int i = 0; i < 30; i++) {
-            CompletableFuture<Thread> ran = new CompletableFuture<>();
-            threads.execute(() -> ran.complete(Thread.currentThread()));
-            Thread thread = ran.get(20, SECONDS);
-            used.add(thread);
-            // Until it is idle again, another one would be taken.
-            await("the thread to be idle")
+            // A thread of the burst that becomes idle later would get the next work.
+            await("all threads to be idle")
                     .atMost(20, SECONDS)
                     .pollInterval(Duration.ofMillis(1))
-                    .until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+                    .until(() -> all.stream().allMatch(thread -> thread.getState() == Thread.State.TIMED_WAITING));
+            CompletableFuture<Thread> ran = new CompletableFuture<>();
+            threads.execute(() -> ran.complete(Thread.currentThread()));
+            used.add(ran.get(20, SECONDS));
         }
 
         assertThat(used).hasSizeLessThan(EngineThreads.USUAL / 2);
