@@ -17,9 +17,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** The stored forms of chain runs, their steps and pending joins. Reading ignores unknown fields, and throws on damage. */
 public final class ChainRunJson {
@@ -169,6 +172,16 @@ public final class ChainRunJson {
                     .number("until", join.range().until().getEpochSecond())
                     .bool("joined", join.joined());
             join.deadline().ifPresent(at -> json.number("deadline", at.getEpochSecond()));
+            if (!join.gaps().equals(PeriodGaps.NONE)) {
+                json.name("gaps").startObject();
+                join.gaps()
+                        .byParent()
+                        .forEach((parent, instants) -> json.name(parent.value())
+                                .value(instants.stream()
+                                        .map(Instant::getEpochSecond)
+                                        .toList()));
+                json.endObject();
+            }
             if (!join.date().isEmpty()) {
                 json.text("date", join.date());
             }
@@ -189,7 +202,21 @@ public final class ChainRunJson {
                         ends(in, "ends"),
                         in.bool("joined", false),
                         second(in, "deadline"),
-                        in.text("date", "")));
+                        in.text("date", ""),
+                        gaps(in)));
+    }
+
+    private static PeriodGaps gaps(JsonFields in) {
+        SortedMap<JobName, SortedSet<Instant>> byParent = new TreeMap<>();
+        in.object("gaps")
+                .orElse(Map.of())
+                .forEach((parent, seconds) -> byParent.put(
+                        new JobName(parent),
+                        ((List<?>) seconds)
+                                .stream()
+                                        .map(second -> Instant.ofEpochSecond(Long.parseLong(second.toString())))
+                                        .collect(Collectors.toCollection(TreeSet::new))));
+        return new PeriodGaps(byParent);
     }
 
     public static byte[] write(PendingResult result) {

@@ -89,6 +89,7 @@ public record ChainStep(
     /** Whether the chain run never came to it, so that a resume cannot begin there. */
     public boolean isUnreached() {
         return run.isEmpty()
+                && !reason.code().equals(StepReason.INCOMPLETE_PERIOD)
                 && List.of(StepState.NOT_REACHED, StepState.DEFERRED, StepState.UNKNOWN)
                         .contains(state());
     }

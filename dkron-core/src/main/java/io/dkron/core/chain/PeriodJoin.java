@@ -29,7 +29,8 @@ public record PeriodJoin(
         SortedMap<JobName, ParentEnd> ends,
         boolean joined,
         Optional<Instant> deadline,
-        String date) {
+        String date,
+        PeriodGaps gaps) {
     /** Of the periods for which a job has not started. A backfill of one parent opens one for each day of a year. */
     public static final int MAX_OPEN = 400;
 
@@ -52,7 +53,8 @@ public record PeriodJoin(
                 new TreeMap<>(),
                 false,
                 Optional.empty(),
-                date);
+                date,
+                PeriodGaps.NONE);
     }
 
     /** The name of its record. */
@@ -83,19 +85,24 @@ public record PeriodJoin(
     }
 
     public PeriodJoin withEnds(Map<JobName, ParentEnd> value) {
-        return new PeriodJoin(job, uid, period, range, new TreeMap<>(value), joined, deadline, date);
+        return new PeriodJoin(job, uid, period, range, new TreeMap<>(value), joined, deadline, date, gaps);
     }
 
     public PeriodJoin withDeadline(Optional<Instant> value) {
-        return new PeriodJoin(job, uid, period, range, ends, joined, value, date);
+        return new PeriodJoin(job, uid, period, range, ends, joined, value, date, gaps);
+    }
+
+    public PeriodJoin withGaps(PeriodGaps value) {
+        return new PeriodJoin(job, uid, period, range, ends, joined, deadline, date, value);
     }
 
     /** The job is going to start for it again. */
     public PeriodJoin reopened() {
-        return new PeriodJoin(job, uid, period, range, ends, false, deadline, date);
+        return new PeriodJoin(job, uid, period, range, ends, false, deadline, date, gaps);
     }
 
+    /** A start with gaps is one that a person or a repair has decided, so they no longer count. */
     public PeriodJoin asJoined() {
-        return new PeriodJoin(job, uid, period, range, ends, true, Optional.empty(), date);
+        return new PeriodJoin(job, uid, period, range, ends, true, Optional.empty(), date, PeriodGaps.NONE);
     }
 }

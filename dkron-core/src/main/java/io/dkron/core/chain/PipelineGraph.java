@@ -49,7 +49,7 @@ public record PipelineGraph(Function<JobName, Optional<Job>> jobs, Function<Job,
      * The graph with the schedules and zones that these roots had at that time. Empty if none is known to have had another.
      * {@link #timetables} must go by the job that it is given.
      */
-    Optional<PipelineGraph> asOf(List<Job> roots, Instant at) {
+    public Optional<PipelineGraph> asOf(List<Job> roots, Instant at) {
         Map<JobName, Job> former = new HashMap<>();
         for (Job root : roots) {
             root.state().formerSchedules().stream()

@@ -1,6 +1,8 @@
 package io.dkron.core.chain;
 
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.MissedFirings;
+import io.dkron.core.queue.DropReason;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -35,6 +37,8 @@ public record StepReason(String code, List<JobName> parents, String note) {
     /** The job joins by period, and the root has a later instant in it. */
     public static final String LATER_INSTANT = "later-instant";
 
+    /** The job joins by period, and these parents have not succeeded for an earlier instant of it. */
+    public static final String INCOMPLETE_PERIOD = "incomplete-period";
     /** The job has started for this period already, and nobody asked for it again. */
     public static final String PERIOD_JOINED = "period-joined";
 
@@ -90,6 +94,13 @@ public record StepReason(String code, List<JobName> parents, String note) {
         return new StepReason(code, List.of());
     }
 
+    /** Whether the run was dropped because the job's earlier run had not ended, as its {@code overlap} asks for. */
+    public static boolean isOverlap(String code) {
+        return code.equals(MissedFirings.Reason.FORBID.text())
+                || code.equals(DropReason.OVERLAP.text())
+                || code.equals(DropReason.SUPERSEDED.text());
+    }
+
     /** For a reader who may see only these parents, and so not the results of the others. */
     public StepReason visibleTo(Predicate<JobName> visible) {
         return parents.stream().allMatch(visible) ? this : new StepReason(code, parents);
@@ -109,6 +120,9 @@ public record StepReason(String code, List<JobName> parents, String note) {
             case PARAMS_DIFFER ->
                 names + " ran with another value of an inherited parameter; run all parents with the same";
             case LATER_INSTANT -> "waits for the first job's last instant in this period";
+            case INCOMPLETE_PERIOD ->
+                "an earlier instant of this period is not done for " + names
+                        + "; repair that, or resume from this job to go on without it";
             case PERIOD_JOINED ->
                 "another chain run starts it for this period or round, or has started it; to repeat it, run a parent with at";
             case RUNS_UNDER_WAY -> "waits for other runs of its parents in this period or round";

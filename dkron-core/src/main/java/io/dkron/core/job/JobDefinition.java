@@ -388,4 +388,12 @@ public final class JobDefinition {
             return new JobDefinition(name, Arrays.copyOf(values, length));
         }
     }
+
+    /** The parents whose failure keeps the job from running. */
+    public List<JobName> requiredParents() {
+        return needs().stream()
+                .filter(need -> need.on() == Need.Outcome.SUCCESS)
+                .map(Need::job)
+                .toList();
+    }
 }

@@ -22,10 +22,11 @@ import java.util.stream.Stream;
 /**
  * The verdicts of a job's parents for one of its units, and what they mean for it. Pure.
  *
- * @param byParent each parent's verdicts in the order of their units. A period can have several, of which the last counts
+ * @param byParent each parent's verdicts in the order of their units. A period can have several, and the job gets the results of the last
  * @param waived the optional parents that were not needed
+ * @param gaps the earlier verdicts of a period that its join has to wait for
  */
-record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName> waived) {
+record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName> waived, List<Verdict> gaps) {
     /** What a parent's verdict means for a condition. Of several, the first in this order decides. */
     enum Fulfilment {
         CANCELLED,
@@ -141,6 +142,9 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
                 .map(need ->
                         last(need.job()).map(parent -> fulfilment(need, parent)).orElse(Fulfilment.NOT_NEEDED))
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(Fulfilment.class)));
+        if (!gaps.isEmpty()) {
+            each.add(Fulfilment.BROKEN);
+        }
         if (each.isEmpty()) {
             return Fulfilment.NOT_NEEDED;
         } else if (needsAny() && each.contains(Fulfilment.MET)) {
@@ -157,16 +161,18 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName
      * @param mayHaveSucceeded whether the job's period or round may still have a success of this unknown parent
      */
     boolean staysBrokenWithout(Set<Verdict> repaired, Predicate<Verdict> mayHaveSucceeded) {
-        return !needsAny()
-                && job.definition().needs().stream()
-                        .anyMatch(need -> last(need.job())
-                                .filter(parent -> !repaired.contains(parent)
-                                        && !parent.state().isUnderWay())
-                                .filter(parent -> parent.isAdded()
-                                        || (parent.state() == VerdictState.UNKNOWN && !mayHaveSucceeded.test(parent))
-                                        || Set.of(Fulfilment.BROKEN, Fulfilment.CANCELLED)
-                                                .contains(fulfilment(need, parent)))
-                                .isPresent());
+        return !repaired.containsAll(gaps)
+                || (!needsAny()
+                        && job.definition().needs().stream()
+                                .anyMatch(need -> last(need.job())
+                                        .filter(parent -> !repaired.contains(parent)
+                                                && !parent.state().isUnderWay())
+                                        .filter(parent -> parent.isAdded()
+                                                || (parent.state() == VerdictState.UNKNOWN
+                                                        && !mayHaveSucceeded.test(parent))
+                                                || Set.of(Fulfilment.BROKEN, Fulfilment.CANCELLED)
+                                                        .contains(fulfilment(need, parent)))
+                                        .isPresent()));
     }
 
     /** It leaves {@code when} to the leader, whose decision is stored. */

@@ -14,6 +14,7 @@ import io.dkron.core.execution.UsedRun;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.history.Change;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.MissedFirings;
@@ -330,13 +331,42 @@ public final class VerdictReader {
     }
 
     ParentVerdicts parentsOf(Job job, WorkUnit unit) {
-        ParentVerdicts all = new ParentVerdicts(job, byParent(job, unit), Set.of());
+        Map<JobName, List<Verdict>> byParent = byParent(job, unit);
+        ParentVerdicts all = new ParentVerdicts(job, byParent, Set.of(), gaps(job, byParent));
         Set<JobName> waived = job.definition().needs().stream()
                 .filter(need -> need.optional()
                         && all.last(need.job()).filter(this::isExcused).isPresent())
                 .map(Need::job)
                 .collect(Collectors.toSet());
-        return waived.isEmpty() ? all : new ParentVerdicts(job, all.byParent(), waived);
+        return waived.isEmpty() ? all : new ParentVerdicts(job, byParent, waived, all.gaps());
+    }
+
+    private List<Verdict> gaps(Job job, Map<JobName, List<Verdict>> byParent) {
+        if (!job.definition().isSet(JobFields.JOIN_PERIOD)) {
+            return List.of();
+        }
+        return job.definition().requiredParents().stream()
+                .flatMap(parent -> byParent.getOrDefault(parent, List.of()).reversed().stream()
+                        .skip(1))
+                .filter(this::isGap)
+                .toList();
+    }
+
+    /** Whether it is undone for another cause than {@code overlap}. A stale success has met the join's condition. */
+    private boolean isGap(Verdict instant) {
+        return instant.unit().hasDefaults()
+                && instant.isUndone()
+                && instant.state() != VerdictState.STALE
+                && !isSkippedByOverlap(instant);
+    }
+
+    private boolean isSkippedByOverlap(Verdict work) {
+        List<Verdict> causes = Lineage.reachable(
+                        List.of(work), each -> each.state() == VerdictState.NOT_REACHED ? above(each) : List.of())
+                .stream()
+                .filter(each -> each.isUndone() && each.state() != VerdictState.NOT_REACHED)
+                .toList();
+        return !causes.isEmpty() && causes.stream().allMatch(cause -> StepReason.isOverlap(cause.reason()));
     }
 
     /** Whether it was not needed by its conditions. A handler is also not needed while a failure above keeps it from being judged. */
@@ -355,7 +385,7 @@ public final class VerdictReader {
 
     private List<Verdict> unmetParents(Verdict verdict) {
         Job job = jobOf(verdict);
-        ParentVerdicts parents = new ParentVerdicts(job, byParent(job, verdict.unit()), Set.of());
+        ParentVerdicts parents = new ParentVerdicts(job, byParent(job, verdict.unit()), Set.of(), List.of());
         Set<Verdict> met = parents.met().collect(Collectors.toSet());
         return parents.all().filter(parent -> !met.contains(parent)).toList();
     }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Checks what followers start with (protocol P39). Each simulated process writes the instant that it was given into its result,
@@ -37,6 +38,7 @@ final class InputChecker implements Checker {
     private final Map<String, String> rootValues = new HashMap<>(); // by chain run
     private final Map<Slot, Set<JobName>> succeeded = new HashMap<>();
     private final Map<Slot, String> firstValues = new HashMap<>();
+    private final Set<Instant> incompleteHours = new HashSet<>(); // a parent failed or was missed at some instant
     private final Set<Slot> notOwed = new HashSet<>(); // it was submitted, or its parents failed or disagreed
 
     InputChecker(HistoryChecker history, JoinChecker chains, UnaryOperator<JobDefinition> intended) {
@@ -64,7 +66,18 @@ final class InputChecker implements Checker {
                     || isLastOfHour(step.job().value(), at)) {
                 note(JobGenerator.PERIOD_JOIN, startOf(HOUR, at), step, chain);
             }
+            if (JobGenerator.SOURCES.contains(step.job())
+                    && step.state().ended()
+                    && step.state() != StepState.SUCCESS) {
+                incompleteHours.add(startOf(HOUR, at));
+            }
         });
+        JobGenerator.SOURCES.stream()
+                .flatMap(source -> Stream.ofNullable(history.jobs().get(source.value())))
+                .flatMap(source -> source.state().missed().stream())
+                .flatMap(miss -> Stream.iterate(
+                        startOf(HOUR, miss.first()), hour -> !hour.isAfter(miss.last()), hour -> hour.plus(HOUR)))
+                .forEach(incompleteHours::add);
     }
 
     private void checkInherited(Execution first) {
@@ -166,7 +179,8 @@ final class InputChecker implements Checker {
             if (job != null
                     && job.state().uid().equals(slot.uid())
                     && parents.containsAll(job.definition().parents())
-                    && !notOwed.contains(slot)) {
+                    && !notOwed.contains(slot)
+                    && !(slot.job().equals(JobGenerator.PERIOD_JOIN) && incompleteHours.contains(slot.from()))) {
                 history.violation("P39 parents succeeded, but did not join: " + slot);
             }
         });

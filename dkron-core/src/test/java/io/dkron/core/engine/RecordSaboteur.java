@@ -141,7 +141,15 @@ record RecordSaboteur(Store inner, SimulatedCluster cluster, Rule broken) implem
         JoinPeriod.Range next =
                 new JoinPeriod.Range(join.range().until(), join.range().until().plus(length));
         PeriodJoin moved = new PeriodJoin(
-                join.job(), join.uid(), join.period(), next, join.ends(), join.joined(), join.deadline(), "");
+                join.job(),
+                join.uid(),
+                join.period(),
+                next,
+                join.ends(),
+                join.joined(),
+                join.deadline(),
+                "",
+                join.gaps());
         return new Entry(
                 StoredKinds.PERIOD_JOINS.prefix(cluster.layout.keys()) + moved.name(),
                 ChainRunJson.write(moved),

@@ -8,6 +8,7 @@ import io.dkron.core.access.Caller;
 import io.dkron.core.execution.RunInput;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,7 +81,8 @@ class RepeatedPeriodTest {
         pipeline.days.failing.add("extract 03-06");
         pipeline.until(9, 12);
 
-        assertThat(pipeline.plan(2, 8, Caller.SYSTEM).conditional())
+        assertThat(pipeline.planDays(List.of("extract", "join", "publish", "left"), 2, 8, Caller.SYSTEM, Set.of())
+                        .conditional())
                 .extracting(each -> each.job().value())
                 .containsExactly("left");
     }

@@ -373,7 +373,7 @@ class VerdictTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theLastResumeBelowAnOverlapScopeStartsTheJoinEvenIfItFails(boolean fails) {
+    void theLastResumeBelowAnOverlapScopeStartsTheJoinUnlessItFails(boolean fails) {
         twoFailuresBelowAnOverlapScope();
 
         List<String> ran = pipeline.during(() -> {
@@ -384,7 +384,9 @@ class VerdictTest {
             }
         });
 
-        assertThat(ran).containsExactly("extract 03-02", "extract 03-02", "join 03-02");
+        assertThat(ran)
+                .isEqualTo(
+                        List.of("extract 03-02", "extract 03-02", "join 03-02").subList(0, fails ? 2 : 3));
     }
 
     @Test
@@ -397,10 +399,9 @@ class VerdictTest {
         days.runs.queue.ask(request -> new Event.CancelChainRun(bench.now, request, last));
         bench.finish(pipeline.chains.take("extract"), ExecutionState.CANCELLED);
 
-        assertThat(pipeline.verdict("join", 2).state()).isEqualTo(VerdictState.STALE);
-        // The resumes of earlier hours have overwritten the files of the last one.
+        assertThat(pipeline.verdict("join", 2).state()).isEqualTo(VerdictState.NOT_REACHED);
         assertThat(pipeline.repair(2, 2)).isEmpty();
-        assertThat(pipeline.repairFrom(2, 2, "extract")).containsExactly("extract 03-02", "join 03-02");
+        assertThat(pipeline.repair(2, 2, VerdictState.CANCELLED)).containsExactly("extract 03-02", "join 03-02");
     }
 
     private void twoFailuresBelowAnOverlapScope() {
@@ -482,7 +483,13 @@ class VerdictTest {
             }
         });
 
-        assertThat(ran).containsOnlyOnce("join 03-03").endsWith("join 03-03");
+        if (next.equals("run")) {
+            assertThat(ran).containsOnlyOnce("join 03-03").endsWith("join 03-03");
+        } else {
+            assertThat(ran).doesNotContain("join 03-03");
+            assertThat(pipeline.verdict("join", 3).state())
+                    .isEqualTo(next.equals("stop") ? VerdictState.NOT_REACHED : VerdictState.WAITING);
+        }
     }
 
     @Test

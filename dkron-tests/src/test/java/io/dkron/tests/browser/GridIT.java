@@ -378,19 +378,19 @@ class GridIT {
                     "{\"at\":\"%s\"}"
                             .formatted(today.atTime(hour, 0).atZone(zone).toInstant()));
         }
-        awaitVerdict("day-orders", 0, "success");
+        awaitVerdict("day-orders", 0, "not_reached");
         visitor.open("/ui/pipelines?job=day-orders");
 
         assertThat(visitor.at(".chain-grid td:has([data-state=failed])")).hasText("1/3");
         assertThat(visitor.at(".chain-run .chip")).hasText("failed");
         visitor.findsItAccessible();
         cells("failed").press("Enter");
-        assertThat(cells("success")).hasCount(3);
+        assertThat(cells("success")).hasCount(2);
         assertThat(cells("failed")).isFocused();
         cells("failed").click();
         assertThat(visitor.at(".pipeline-step .chip").first()).hasText("failed");
         visitor.at(".grid-tools button:text-is('All days')").click();
-        assertThat(cells("success")).hasCount(1);
+        assertThat(cells("not_reached")).hasCount(1);
         visitor.heardNoComplaint();
     }
 

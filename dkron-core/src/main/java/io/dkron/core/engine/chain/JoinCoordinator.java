@@ -103,6 +103,11 @@ final class JoinCoordinator {
                 .map(joiner -> joiner.recordFor(job, unit, namer.beside(job.job(), parent, unit)));
     }
 
+    /** A parent has succeeded for this work without its followers. */
+    void closeGap(JobEntry job, Job parent, WorkUnit unit) {
+        byPeriod.closeGap(job, parent, unit);
+    }
+
     /** Writes in the present step, which must also store the verdict. */
     JoinDecision judge(
             OpenChainRun chain, JobEntry job, JoinRule bySteps, Map<JobName, ParentEnd> joined, Instant now) {
@@ -114,6 +119,11 @@ final class JoinCoordinator {
                 && alone.state() != StepState.WAITING
                 && !alone.ends().isEmpty()
                 && !alone.reason().code().equals(StepReason.CANCELLED);
+        if (job.definition().isSet(JobFields.JOIN_PERIOD)
+                && alone.state() != StepState.WAITING
+                && !chain.held().contains(job.name())) {
+            byPeriod.noteGaps(new JoinArrival(chain, job, rule, Map.of(), joined, now));
+        }
         if (bringsEarlierInstant(chain, job, alone)) {
             return new JoinDecision(StepState.DEFERRED, StepReason.of(StepReason.LATER_INSTANT));
         } else if (job.definition().isSet(JobFields.JOIN_PERIOD)

@@ -25,13 +25,15 @@ record JoinStarter(Jobs jobs, PeriodRegistry periods, OpenChainRuns chains, Join
     /**
      * @param counts whether the join waits for that chain run
      * @param moreToCome a backfill will start another one
+     * @param incomplete the parents that have not succeeded for an earlier instant of the period
      */
     JoinDecision start(
             JoinArrival arrival,
             JoinRule.Verdict verdict,
             PeriodJoin join,
             Predicate<ChainRun> counts,
-            boolean moreToCome) {
+            boolean moreToCome,
+            List<JobName> incomplete) {
         if (verdict.state() != StepState.READY) {
             return withoutStart(arrival, verdict, join, counts);
         }
@@ -48,6 +50,9 @@ record JoinStarter(Jobs jobs, PeriodRegistry periods, OpenChainRuns chains, Join
         if (isRerun
                 && (moreToCome || pending.stream().anyMatch(other -> other.run().isRerun()))) {
             return postpone(join, StepState.DEFERRED);
+        }
+        if (!incomplete.isEmpty()) {
+            return new JoinDecision(StepState.DEFERRED, new StepReason(StepReason.INCOMPLETE_PERIOD, incomplete));
         }
         periods.put(join.asJoined());
         return new JoinDecision(
@@ -75,16 +80,6 @@ record JoinStarter(Jobs jobs, PeriodRegistry periods, OpenChainRuns chains, Join
     private JoinDecision postpone(PeriodJoin join, StepState state) {
         periods.put(join.reopened()); // so that only one of the chain runs starts the job
         return new JoinDecision(state, StepReason.of(StepReason.RUNS_UNDER_WAY));
-    }
-
-    /** Whether the period is complete, and a chain run with an {@code overlap_scope} has left its join to the others. */
-    boolean isHandedOver(JoinArrival arrival, PeriodJoin join) {
-        JobName job = arrival.job().name();
-        return byStoredEnds(arrival, join).state() == StepState.READY
-                && jobs.graph().roots(job).stream().anyMatch(root -> isScoped(root.name()))
-                && chains.all().stream()
-                        .noneMatch(other -> other.held().contains(job)
-                                && join.range().contains(other.run().at()));
     }
 
     private boolean hasPendingParent(OpenChainRun other, JoinArrival arrival) {

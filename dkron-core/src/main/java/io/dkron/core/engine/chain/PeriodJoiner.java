@@ -5,6 +5,7 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.ParentEnd;
+import io.dkron.core.chain.PeriodGaps;
 import io.dkron.core.chain.PeriodJoin;
 import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.chain.StepReason;
@@ -20,10 +21,12 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,6 +43,27 @@ record PeriodJoiner(
         return rangeOf(arrival.chain(), arrival.job())
                 .map(range -> judge(arrival, range))
                 .orElseGet(() -> new JoinDecision(StepState.SKIPPED, StepReason.of(StepReason.NO_TIMEZONE)));
+    }
+
+    /** Notes how the parents have ended for an earlier instant of the period. The last one's ends are stored whole. */
+    void noteGaps(JoinArrival arrival) {
+        emptyRecord(arrival.chain(), arrival.job())
+                .filter(empty -> !completes(arrival.chain(), arrival.job(), empty.range())
+                        && !isOfFormerPeriod(arrival.chain(), arrival.job()))
+                .map(empty -> periods.find(empty).orElseGet(() -> empty.withDeadline(deadline(arrival, empty.range()))))
+                .ifPresent(join ->
+                        putGaps(join, new PeriodGapFinder(jobs).after(arrival.chain(), arrival.job(), join.gaps())));
+    }
+
+    /** A parent has succeeded for this work without its followers. */
+    void closeGap(JobEntry job, Job parent, WorkUnit unit) {
+        periods.all(job).forEach(join -> putGaps(join, join.gaps().with(parent.name(), unit.at(), false)));
+    }
+
+    private void putGaps(PeriodJoin join, PeriodGaps gaps) {
+        if (!gaps.equals(join.gaps())) {
+            periods.put(join.withGaps(gaps));
+        }
     }
 
     /** In the zone that the chain run's work was accepted in. Empty if the job has no zone now. */
@@ -130,7 +154,9 @@ record PeriodJoiner(
             periods.put(before); // so that it is missed if the last instant never ends
             // A step for an earlier day would get its own date with the period's results.
             boolean mayStart = !isOfFormerPeriod(arrival.chain(), arrival.job())
-                    && (before.joined() ? succeeded(arrival) : starter.isHandedOver(arrival, before));
+                    && (before.joined()
+                            ? succeeded(arrival)
+                            : JoinStarter.byStoredEnds(arrival, before).state() == StepState.READY);
             return mayStart && isLastRerun(arrival, timesOf(run.root(), arrival.job(), range))
                     ? start(arrival, JoinStarter.byStoredEnds(arrival, before), before)
                     : new JoinDecision(StepState.DEFERRED, StepReason.of(StepReason.LATER_INSTANT));
@@ -203,14 +229,18 @@ record PeriodJoiner(
 
     private JoinDecision start(JoinArrival arrival, JoinRule.Verdict verdict, PeriodJoin join) {
         Map<JobName, JoinPeriod.Range> times = new HashMap<>();
+        Function<JobName, JoinPeriod.Range> timesOf =
+                first -> times.computeIfAbsent(first, root -> timesOf(root, arrival.job(), join.range()));
         return starter.start(
                 arrival,
                 verdict,
                 join,
-                other -> times.computeIfAbsent(other.root(), root -> timesOf(root, arrival.job(), join.range()))
-                                .contains(other.at())
+                other -> timesOf.apply(other.root()).contains(other.at())
                         || opensRoundOf(other, arrival.job(), join.range()),
-                awaitsBackfill(arrival, join));
+                awaitsBackfill(arrival, join),
+                jobs.graph().hasDefaults(arrival.run())
+                        ? new PeriodGapFinder(jobs).incompleteParents(arrival.job(), join.gaps(), timesOf)
+                        : List.of());
     }
 
     /** Whether the chain run is from the evening before the period, and leads to a parent's round that ends in it. */
@@ -290,6 +320,7 @@ record PeriodJoiner(
                                 .anyMatch(root -> jobs.graph().isStillDue(root.getKey(), root.getValue())));
         return PeriodJoin.empty(arrival.job().job(), join.range(), join.date())
                 .withEnds(ends)
+                .withGaps(join.gaps())
                 .withDeadline(join.joined() ? deadline(arrival, join.range()) : join.deadline());
     }
 

@@ -89,6 +89,7 @@ final class ResultCorrector {
     }
 
     private void correct(JobEntry follower, Job parent, PendingResult result) {
+        joins.closeGap(follower, parent, result.unit());
         joins.recordFor(follower, parent, result.unit()).ifPresent(join -> {
             Optional<ParentEnd> old = Optional.ofNullable(join.ends().get(parent.name()));
             if (old.filter(end -> end.group() > result.end().group() || end.contradicts(result.params()))

@@ -12,6 +12,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -59,7 +60,8 @@ record RoundJoiner(
                 other -> arrival.run().resumes() > 0
                         && other.resumes() > 0
                         && rangeOf(other).until().equals(end),
-                false);
+                false,
+                List.of());
     }
 
     /**

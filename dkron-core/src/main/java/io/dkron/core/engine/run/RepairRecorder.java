@@ -14,6 +14,7 @@ import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.RecentGroup;
+import io.dkron.core.job.Timetable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -62,7 +63,7 @@ public record RepairRecorder(Jobs jobs, Writes writes) implements RunListener {
     private void makeUp(JobEntry entry, RunGroup group) {
         Set<Instant> served = served(entry, group);
         served.forEach(at -> entry.set(
-                entry.state().with().missed(MissedRecords.makeUp(entry.state().missed(), at, entry.timetable()))));
+                entry.state().with().missed(MissedRecords.makeUp(entry.state().missed(), at, timetableAt(entry, at)))));
         JobState state = entry.state();
         // Otherwise job lists would still show it as missed, since it has misses and no result.
         if (!served.isEmpty()
@@ -71,6 +72,13 @@ public record RepairRecorder(Jobs jobs, Writes writes) implements RunListener {
                 && JobHealth.lastMiss(state).isEmpty()) {
             showSuccess(entry, group);
         }
+    }
+
+    private Timetable timetableAt(JobEntry entry, Instant at) {
+        return jobs.graph()
+                .asOf(List.of(entry.job()), at)
+                .map(then -> then.timetables().apply(entry.job()))
+                .orElseGet(entry::timetable);
     }
 
     /** The times under which a miss of the run's instant can be recorded. */

@@ -444,7 +444,7 @@ components:
                 type: string
                 description: >-
                   why it is in this state, such as parents, condition, overlap, inactive, added, not-in-chain-run,
-                  independent-parent, later-instant, period-joined, params-differ, no-timezone, runs-under-way,
+                  independent-parent, later-instant, incomplete-period, period-joined, params-differ, no-timezone, runs-under-way,
                   ran-elsewhere, taken-over, outdated, when, missing-key, edited, chain-timeout or marked; lost also for a running step
               waits_for: {type: array, items: {type: string}, description: the parents that have not ended}
               blocked_by:
