@@ -11,6 +11,7 @@ import { formDialog } from './form-dialog.js';
 import { roleRefusal } from './job-permissions.js';
 import { note } from './news.js';
 import { isBroken, withStepStates } from './pipeline-model.js';
+import { instant, instantWords, zoneOfWork } from './time.js';
 import { say, sayCount } from './words.js';
 
 /** @typedef {import('./pipeline-model.js').ChainRun} ChainRun */
@@ -63,8 +64,13 @@ export function repeatStep(id, job, button, resumed) {
             note('failed', el('p', {}, about('run.failed', job)), el('p', { class: 'muted' }, say(run ? 'chain.again.running' : 'chain.again.gone')));
             return;
         }
-        resumeDialog(el('span', {}, about('chain.again.title', job)), [el('p', {}, say('chain.again.effect'))], say('action.runAgain'), { id, from: job }, resumed);
+        resumeDialog(el('span', {}, about('chain.again.title', job)), [el('p', {}, say('chain.day', dayOf(run)), ' ', say('chain.again.effect'))], say('action.runAgain'), { id, from: job }, resumed);
     });
+}
+
+/** The instant that it works for, in its own zone. @param {ChainRun} run */
+function dayOf(run) {
+    return instantWords(Number(instant(run.at)), 0, zoneOfWork(run, 'UTC'));
 }
 
 /** @param {string[]} names */
@@ -98,26 +104,29 @@ function resumeDialog(title, effect, go, { id, from }, resumed) {
 }
 
 /** @param {ChainRun} run @param {() => void} resumed */
-export function confirmResume({ id, jobs, restarts = [] }, resumed) {
+export function confirmResume(run, resumed) {
+    const { id, jobs, restarts = [] } = run;
     const atRoot = !jobs.some((step) => restarts.includes(step.name) && (isBroken(step) || !step.group));
-    resumeDialog(say('chain.resume.title'), [el('p', {}, say(atRoot ? 'chain.resume.atRoot' : 'chain.resume.effect')), jobList(restarts)], say('chain.resume'), { id }, resumed);
+    resumeDialog(say('chain.resume.title', dayOf(run)), [el('p', {}, say(atRoot ? 'chain.resume.atRoot' : 'chain.resume.effect')), jobList(restarts)], say('chain.resume'), { id }, resumed);
 }
 
 /** @param {ChainRun} run @param {HTMLElement} button @param {() => void} cancelled */
-export async function confirmCancel({ id, jobs }, button, cancelled) {
+export async function confirmCancel(run, button, cancelled) {
+    const { id, jobs } = run;
     const active = jobs.filter(({ state }) => ['running', 'queued'].includes(state ?? '')).map(({ name }) => name);
-    if (await confirmAction({ title: say('chain.cancel.title'), effect: [el('p', {}, say('chain.cancel.effect')), jobList(active)], go: say('chain.cancel') })) {
+    if (await confirmAction({ title: say('chain.cancel.title', dayOf(run)), effect: [el('p', {}, say('chain.cancel.effect')), jobList(active)], go: say('chain.cancel') })) {
         await doing(button, 'chain.cancel.failed', jobs[0].name, () => request(`${chainRunApi(id)}/cancel`, { method: 'POST' }));
         cancelled();
     }
 }
 
 /** @param {ChainRun} run @param {string} job whose step failed @param {() => void} marked */
-export function confirmMark({ id, jobs }, job, marked) {
+export function confirmMark(run, job, marked) {
+    const { id, jobs } = run;
     const reason = el('input', { type: 'text', required: true, maxlength: '500', autocomplete: 'off' });
     const blocked = jobs.filter(({ needs, state }) => ['not_reached', 'deferred'].includes(state ?? '') && needs.some((need) => need.job === job)).map(({ name }) => name);
     formDialog(el('span', {}, about('chain.mark.title', job)),
-        [el('p', {}, say(blocked.length > 0 ? 'chain.mark.effect' : 'chain.mark.nothing')), jobList(blocked), [say('chain.mark.reason'), reason, say('chain.mark.help')]],
+        [el('p', {}, say('chain.day', dayOf(run)), ' ', say(blocked.length > 0 ? 'chain.mark.effect' : 'chain.mark.nothing')), jobList(blocked), [say('chain.mark.reason'), reason, say('chain.mark.help')]],
         say('chain.mark'), () => request(`${chainRunApi(id)}/steps/${encodeURIComponent(job)}/mark`, { method: 'POST', body: JSON.stringify({ reason: reason.value }) }).then(marked));
 }
 

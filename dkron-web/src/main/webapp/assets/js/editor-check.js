@@ -3,6 +3,7 @@
 import { ApiError, request } from './api.js';
 import { chosen, mapOf, runsOnAllNodes } from './definition.js';
 import { jobFields } from './job-fields.js';
+import { isHead } from './job-permissions.js';
 
 const PAUSE = 200;
 const AGAIN = 2000;
@@ -131,8 +132,8 @@ export class Check {
     }
 
     async #match(job, signal) {
-        if (job.executor === 'worker' && mapOf(job.executor_config).app) {
-            return null; // a method runs on no node
+        if (isHead(job) || (job.executor === 'worker' && mapOf(job.executor_config).app)) {
+            return null; // neither runs on a node
         }
         try {
             const { data } = await this.#post('/v1/members/match', mapOf(job.tags), signal);

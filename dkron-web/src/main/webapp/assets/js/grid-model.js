@@ -14,11 +14,11 @@ const MAX_PER_DAY = 288; // every five minutes; a response must hold a whole day
 const FORGOTTEN = ['expired', 'no-record'];
 const DONE = ['success', 'not_needed'];
 /** The worst comes last. Causes rank above their effects. */
-const SEVERITY = ['not_needed', 'success', 'tolerated', 'waiting', 'running', 'unknown', 'stale', 'not_reached', 'cancelled', 'missed', 'failed'];
+const SEVERITY = ['not_needed', 'started', 'success', 'tolerated', 'waiting', 'running', 'unknown', 'stale', 'not_reached', 'cancelled', 'missed', 'failed'];
 
-/** A tolerated failure is done, but must not look like a success. @param {Verdict} verdict */
+/** A tolerated failure is done, and so is a head that has begun its chain run, but neither must look like a success. @param {Verdict} verdict */
 export function shownState({ state, reason }) {
-    return state === 'success' && reason === 'tolerated' ? 'tolerated' : state;
+    return state === 'success' && (reason === 'tolerated' || reason === 'started') ? reason : state;
 }
 
 /**
@@ -108,6 +108,16 @@ export function newestUndone(rows) {
     const folded = perDay(rows) > 0;
     return worstOf(rows.flatMap(({ name, timezone, instants }) => newestOf(instants, folded)
         .filter(({ state }) => !DONE.includes(state)).map((verdict) => ({ job: name, zone: timezone, ...verdict }))));
+}
+
+/** The days on which a job needs a repair, oldest first. @param {Row[]} rows */
+export function undoneDays(rows) {
+    return [...new Set(rows.flatMap(({ instants }) => instants.filter(needsRepair).map(({ day }) => day)))].sort();
+}
+
+/** @param {{state: string}|undefined} verdict */
+export function needsRepair(verdict) {
+    return ['failed', 'missed', 'not_reached', 'stale'].includes(verdict?.state ?? '');
 }
 
 /** @param {Row} row */

@@ -197,7 +197,7 @@ async function start(name, body) {
  * @param {Job} job
  * @param {() => void} changed
  */
-function openForm(job, changed) {
+export function openForm(job, changed) {
     const [from, to] = [el('input', { type: 'date', required: true }), el('input', { type: 'date', required: true })];
     const parallel = el('input', { type: 'number', min: '1', max: '100', value: '1', required: true });
     const [missed, chain] = [el('input', { type: 'checkbox' }), el('input', { type: 'checkbox', prop: { checked: Boolean(job.dependent_jobs?.length) } })];

@@ -3,7 +3,7 @@
 import { account } from './account.js';
 import { say } from './words.js';
 
-/** @typedef {{name: string, disabled?: boolean, metadata?: Record<string, string>|null, tags?: Record<string, string>|null}} Job */
+/** @typedef {{name: string, executor?: string, disabled?: boolean, metadata?: Record<string, string>|null, tags?: Record<string, string>|null}} Job */
 
 const ROLES = ['read', 'run', 'edit', 'admin'];
 
@@ -26,6 +26,11 @@ export function matches(pattern, text) {
     return text.startsWith(first) && text.endsWith(last) && at <= text.length - last.length;
 }
 
+/** Whether it is the job that has a pipeline's name, and runs no command. @param {Job} job */
+export function isHead(job) {
+    return job.executor === 'pipeline' && job.metadata?.dkron_pipeline === job.name;
+}
+
 /**
  * @param {string} scope empty, a pattern of names, or KEY=PATTERN of metadata
  * @param {Job} job
@@ -33,7 +38,7 @@ export function matches(pattern, text) {
 function covers(scope, job) {
     const equals = scope.indexOf('=');
     if (equals < 0) {
-        return scope === '' || matches(scope, job.name);
+        return scope === '' || matches(scope, job.name) || (isHead(job) && matches(scope, `${job.name}-*`));
     }
     const value = job.metadata?.[scope.slice(0, equals)];
     return typeof value === 'string' && matches(scope.slice(equals + 1), value);
@@ -71,5 +76,5 @@ export function runRefusal(job) {
 export function saveRefusal(job) {
     const tags = Object.entries(job.tags ?? {}).map(([key, value]) => `${key}=${value.replace(/:\d+$/, '')}`);
     const shared = Object.entries(/** @type {{nodes?: Record<string, string>}} */ (account).nodes ?? {}).map((tag) => tag.join('='));
-    return nodeLimits('edit', job).some((limit) => [...shared, ...limit].every((tag) => tag === 'dkron_server=any' || tags.includes(tag))) ? '' : say('account.outside');
+    return nodeLimits('edit', job).some((limit) => isHead(job) || [...shared, ...limit].every((tag) => tag === 'dkron_server=any' || tags.includes(tag))) ? '' : say('account.outside');
 }

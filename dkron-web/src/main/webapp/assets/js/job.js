@@ -15,7 +15,7 @@ import { icon } from './icons.js';
 import { masked, secretKeysOf } from './installed.js';
 import { aboutNodes, metadataLinks } from './job-about.js';
 import { ResumableSteps, historyRows, queuedRows, readHistory } from './job-history.js';
-import { roleRefusal, runRefusal } from './job-permissions.js';
+import { isHead, roleRefusal, runRefusal } from './job-permissions.js';
 import { UPCOMING, effectiveSchedule, scheduleNodes } from './job-schedule.js';
 import { SituationPanel } from './job-situation.js';
 import { versionOf } from './job-version.js';
@@ -599,7 +599,7 @@ class Job extends Page {
             fact(say('fact.executor'), bdi(job.executor || say('none')), ' ', pairs(config)),
             job.owner ? fact(say('fact.owner'), bdi(job.owner), job.owner_email ? el('span', { class: 'muted' }, ' ', bdi(job.owner_email)) : null) : null,
             pairs(job.tags).length ? fact(say('fact.tags'), pairs(job.tags)) : null,
-            job.executor === 'worker' && config.app ? null : fact(say('fact.nodes'), el('button', { type: 'button', class: 'link', on: { click: showNodes } }, say('nodes.show'))),
+            (job.executor === 'worker' && config.app) || isHead(job) ? null : fact(say('fact.nodes'), el('button', { type: 'button', class: 'link', on: { click: showNodes } }, say('nodes.show'))),
             pairs(job.metadata).length ? fact(say('fact.metadata'), metadataLinks(job.metadata)) : null,
             (job.parent_job || job.needs) && job.schedule ? fact(say('fact.parent'), parentLinks(job)) : null,
             job.dependent_jobs?.length ? fact(say('fact.dependents'), job.dependent_jobs.map((name) => el('a', { class: 'pair', href: jobPage(name) }, bdi(name)))) : null,

@@ -51,6 +51,9 @@ export class PipelineGrid {
     #day = ''; // that is opened
     #zone = el('span', { class: 'muted count' });
     #repair = actionButton('run', say('grid.repair'), (/** @type {HTMLElement} */ button) => this.#startRepair(button));
+    /** @type {((button: HTMLElement) => void)|undefined} */
+    #startBackfill;
+    #backfill = actionButton('clock', say('pipelines.backfill'), (/** @type {HTMLElement} */ button) => this.#startBackfill?.(button));
     #earlier = el('button', { type: 'button', class: 'button small', on: { click: () => this.#go({ to: this.#beforeFirst() }) } }, say('grid.earlier'));
     #newest = el('button', { type: 'button', class: 'button small', on: { click: () => this.#showNewest() } }, say('grid.newest'));
     #allDays = el('button', { type: 'button', class: 'button small', on: { click: () => this.#go({ day: '' }) } }, say('grid.allDays'));
@@ -62,7 +65,7 @@ export class PipelineGrid {
     #note = el('p', { class: 'muted small-print' });
     node = el('section', { class: 'panel', 'aria-labelledby': 'h-chain-grid' },
         el('div', { class: 'panel-head grid-tools' }, el('h2', { id: 'h-chain-grid' }, say('grid.title')), this.#zone, el('span', { class: 'grow' }),
-            this.#allDays, this.#earlier, this.#until, this.#newest, this.#size, this.#repair), this.#frame, this.#legend, this.#note);
+            this.#allDays, this.#earlier, this.#until, this.#newest, this.#size, this.#backfill, this.#repair), this.#frame, this.#legend, this.#note);
 
     /** @param {() => void} reload */
     constructor(reload) {
@@ -90,6 +93,12 @@ export class PipelineGrid {
     #startRepair(button) {
         const chosen = this.#columns.filter(({ key }) => this.#selected.has(key));
         return this.repair(instantsOf(chosen.length > 0 ? chosen : this.#columns), button);
+    }
+
+    /** @param {(button: HTMLElement) => void} [start] none if the pipeline has no single schedule */
+    offerBackfill(start) {
+        this.#startBackfill = start;
+        this.#backfill.hidden = !start || !may('run');
     }
 
     /** Asks first. @param {{from: string, to: string, instants?: string[]}} selection @param {HTMLElement} button */

@@ -1,5 +1,6 @@
 // The steps of a chain run, their times and their critical path. Pure.
 
+import { needsRepair } from './grid-model.js';
 import { instant } from './time.js';
 
 /**
@@ -18,7 +19,7 @@ const MAX_ARROW_SPAN = 1500;
 
 /** Gives steps that were not needed, such as handlers of failures, and tolerated failures states of their own. @param {ChainRun} run @returns {ChainRun} */
 export function withStepStates(run) {
-    const stateOf = (/** @type {Step} */ { state, needed, tolerated }) => (needed === false ? 'not_needed' : tolerated ? 'tolerated' : state);
+    const stateOf = (/** @type {Step} */ { state, needed, tolerated, reason }) => (needed === false ? 'not_needed' : tolerated ? 'tolerated' : reason === 'started' ? reason : state);
     return { ...run, jobs: run.jobs.map((step) => ({ ...step, state: stateOf(step) })) };
 }
 
@@ -89,11 +90,6 @@ export function headlineVerdict(run, undone) {
     return !run || run.state === 'success' ? undone : undefined;
 }
 
-/** @param {import('./grid-model.js').Undone|undefined} verdict */
-export function needsRepair(verdict) {
-    return ['failed', 'missed', 'not_reached', 'stale'].includes(verdict?.state ?? '');
-}
-
 /**
  * Like headlineVerdict, where nobody has chosen the chain run. The newest day then also comes before a run that has ended for another day.
  * @param {ChainRun|null|undefined} run
@@ -146,5 +142,5 @@ export function timingsOf(run, steps, now) {
 
 /** A chain run does not show exit codes. @param {Need} need @param {string} [state] of the parent */
 function mayBeMet({ on = 'success' }, state) {
-    return on === 'always' || state === 'tolerated' || state === (on === 'success' || on === 'exit:0' ? 'success' : 'failed');
+    return on === 'always' || state === 'tolerated' || state === 'started' || state === (on === 'success' || on === 'exit:0' ? 'success' : 'failed');
 }

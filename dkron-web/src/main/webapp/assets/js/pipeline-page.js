@@ -1,13 +1,13 @@
 // One pipeline: the grid of its days, a chain run as graph and timeline, and the selected step.
 
 import { may } from './account.js';
-import { actionButton } from './actions.js';
-import { jobPage, pipelinePage } from './address.js';
+import { actionButton, doing } from './actions.js';
+import { jobApi, jobPage, pipelinePage } from './address.js';
 import { get } from './api.js';
 import { confirmCancel, confirmResume, findChainRun, nullIfDeleted } from './chain-resume.js';
 import { bdi, el, instantNode, setChildren } from './dom.js';
 import { keepFocus } from './focus.js';
-import { newestUndone, withStepTimes } from './grid-model.js';
+import { needsRepair, newestUndone, undoneDays, withStepTimes } from './grid-model.js';
 import { readZone } from './job-zones.js';
 import { emptyState } from './list-page.js';
 import { note } from './news.js';
@@ -15,13 +15,13 @@ import { Page } from './page.js';
 import { PipelineGraph, loadDagre } from './pipeline-graph.js';
 import { PipelineGrid, gridPlace, readGrid } from './pipeline-grid.js';
 import { readHeadlineRun, readUndone } from './pipeline-headline.js';
-import { headlineVerdict, isResumable, leadingVerdict, needsRepair, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
+import { headlineVerdict, isResumable, leadingVerdict, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
 import { pipelineName, readRuns, runStrip, took } from './pipeline-runs.js';
 import { StepPanel, readDetails } from './pipeline-step.js';
 import { timeline } from './pipeline-timeline.js';
 import { prefixed } from './prefix.js';
 import { chip } from './status.js';
-import { instant, zoneOfWork } from './time.js';
+import { dateWords, instant, zoneOfWork } from './time.js';
 import { say, sayCount } from './words.js';
 
 /**
@@ -33,6 +33,7 @@ import { say, sayCount } from './words.js';
  */
 
 const RUNS = 20;
+const MAX_NAMED_DAYS = 5;
 
 export class PipelinePage extends Page {
     /** @type {PipelineGraph|undefined} */
@@ -41,11 +42,12 @@ export class PipelinePage extends Page {
     #names = new Set();
     #step = new StepPanel();
     #head = el('div', { class: 'chain-run' });
+    #days = el('div', { class: 'undone-days' });
     #recent = el('div', { class: 'chain-choice' });
     #split = el('div', { class: 'pipeline-split' });
     #timeline = el('div');
     #grid = new PipelineGrid(() => this.reload());
-    #view = el('div', { class: 'stack' }, this.#head, this.#grid.node, this.#recent, this.#split, this.#timeline);
+    #view = el('div', { class: 'stack' }, this.#head, this.#days, this.#grid.node, this.#recent, this.#split, this.#timeline);
 
     prepare() {
         this.prepend(el('p', { class: 'crumbs' }, el('a', { href: '/ui/pipelines' }, say('pipelines.title'))));
@@ -118,6 +120,10 @@ export class PipelinePage extends Page {
         keepFocus();
         setChildren(this.querySelector('h1'), String(roots), () => pipelineName(roots));
         setChildren(this.#head, JSON.stringify([run, data.undone, data.chosen]), () => this.#headline(data));
+        const days = undoneDays(data.grid);
+        const otherDays = days.some((day) => day !== data.undone?.day) ? days : [];
+        this.#days.hidden = otherDays.length === 0;
+        setChildren(this.#days, String(otherDays), () => this.#undoneDays(otherDays));
         this.#recent.hidden = !run;
         setChildren(this.#recent, JSON.stringify([run, data.undone, runs.map(({ id, state }) => id + state)]), () => (run ? [
             headlineVerdict(run, data.undone) ? el('p', {}, say('pipelines.otherSuccess'), ' ', runWords(run, zone)) : [],
@@ -125,6 +131,7 @@ export class PipelinePage extends Page {
         this.#graph.show(steps, selected, (step) => prefixed(pipelinePage(run ? { run: run.id, step } : { job: step, step })));
         this.#step.show(run, details, zone, () => this.reload());
         setChildren(this.#timeline, JSON.stringify([run, selected, run?.state === 'running' && Date.now()]), () => (run ? timeline(run, steps, selected) : []));
+        this.#grid.offerBackfill(roots.length === 1 && data.grid.some(({ instants }) => instants.some(({ unit }) => !unit?.includes('#'))) ? (button) => this.#backfill(roots[0], button) : undefined);
         this.#grid.show(withStepTimes(data.grid, run ? [run, ...runs] : runs), zone, run?.id);
         if ([run, data.undone, ...runs].some((each) => each?.state === 'running')) {
             this.reloadSoon(); // no event tells of a job that is skipped or leaves the queue
@@ -139,6 +146,14 @@ export class PipelinePage extends Page {
             return [undoneHead(verdict), needsRepair(verdict) && may('run') ? this.#repairButton(verdict.day) : []].flat();
         }
         return run ? this.#runHead(run, zone, chosen || Boolean(undone)) : el('p', { class: 'muted' }, say(steps.length > 1 ? 'pipelines.noRun' : 'pipelines.usage'));
+    }
+
+    /** The newest day can be done while earlier ones are not. @param {string[]} days oldest first */
+    #undoneDays(days) {
+        const named = days.slice(-MAX_NAMED_DAYS).map((day) => dateWords(day)).join(', ') + (days.length > MAX_NAMED_DAYS ? ` ${sayCount('names.more', days.length - MAX_NAMED_DAYS)}` : '');
+        const repair = actionButton('run', say('pipelines.repairDays'), (/** @type {HTMLElement} */ button) => this.#grid.repair({ from: days[0], to: days[days.length - 1] }, button));
+        repair.dataset.focus = 'repair days';
+        return days.length === 0 ? [] : [el('span', {}, say('pipelines.undoneDays', named)), may('run') ? repair : []];
     }
 
     /** @param {string} day */
@@ -163,6 +178,14 @@ export class PipelinePage extends Page {
             run.state === 'incomplete' ? el('p', { class: 'muted' }, say('pipelines.incomplete')) : [],
             run.changed ? el('p', { class: 'muted' }, say('chain.changed')) : [],
             run.repeated ? el('p', { class: 'muted' }, say('chain.repeated')) : []];
+    }
+
+    /** @param {string} name of the first job @param {HTMLElement} button */
+    async #backfill(name, button) {
+        const job = await doing(button, 'run.failed', name, () => get(jobApi(name)));
+        if (job) {
+            (await import(`./job-backfills.js`)).openForm(job, () => this.reload()); // backticks: not preloaded
+        }
     }
 
     /** Takes `resume` out of the address, so that a reload does not ask again. @param {Data} data */

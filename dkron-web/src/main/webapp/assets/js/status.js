@@ -34,6 +34,7 @@ const LOOKS = {
     not_reached: { look: 'missed', icon: 'never' },
     stale: { look: 'partial', icon: 'clock' },
     marked: { look: 'success', icon: 'edit' },
+    started: { look: 'never', icon: 'run' },
     tolerated: { look: 'partial', icon: 'failed' },
     not_needed: { look: 'never', icon: 'never' },
     excluded: { look: 'never', icon: 'clock' },

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Makes the planned changes, each only if its job has not changed since the comparison. For one use. */
 public final class Applier {
@@ -38,6 +39,11 @@ public final class Applier {
      */
     public int apply(List<Change> changes, Consumer<String> warnings) {
         List<Change> unstarted = new ArrayList<>();
+        // Their first steps are about to lose the schedule, so the heads need it at once.
+        Set<String> running = changes.stream()
+                .filter(Change::getsHead)
+                .flatMap(change -> change.pipeline().stream())
+                .collect(Collectors.toSet());
         int leftOut = 0;
         for (Change change : changes) {
             if (change.kind() == Change.Kind.DELETE) {
@@ -45,7 +51,7 @@ public final class Applier {
             }
             if (isStopped(change)) {
                 leftOut++;
-            } else if (StartFields.areAddedBy(change)) {
+            } else if (StartFields.areAddedBy(change) && !running.contains(change.name())) {
                 attempt(change, () -> unstarted.add(saveWithoutStart(change)));
             } else {
                 attempt(change, () -> apply(change, warnings));

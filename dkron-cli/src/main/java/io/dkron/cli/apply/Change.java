@@ -6,6 +6,7 @@ import io.dkron.core.json.Json;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The planned change of one job.
@@ -51,8 +52,12 @@ public record Change(
 
     /** Somebody may have disabled the job for a reason that the file knows nothing of, so only {@code disabled: false} enables it. */
     static Change save(Checked inFile, Optional<Definition> stored, Optional<JobVersion> version) {
-        boolean staysDisabled = stored.filter(Change::isDisabled).isPresent()
-                && inFile.source().fields().getOrDefault(DISABLED, Json.NULL) == Json.NULL;
+        return save(inFile, stored, version, stored.filter(Change::isDisabled).isPresent());
+    }
+
+    /** @param isPaused whether the job is to stay disabled unless its file says otherwise */
+    static Change save(Checked inFile, Optional<Definition> stored, Optional<JobVersion> version, boolean isPaused) {
+        boolean staysDisabled = isPaused && inFile.source().fields().getOrDefault(DISABLED, Json.NULL) == Json.NULL;
         Checked wanted = staysDisabled ? disabled(inFile) : inFile;
         Kind kind = stored.map(now -> now.equals(wanted.definition()) ? Kind.KEEP : Kind.UPDATE)
                 .orElse(Kind.CREATE);
@@ -68,15 +73,32 @@ public record Change(
                 job.warnings());
     }
 
-    private static boolean isDisabled(Definition job) {
+    static boolean isDisabled(Definition job) {
         return Fields.flag(job.brief(), DISABLED);
     }
 
     /** Whether it enables a job that is disabled on the server. */
     public boolean enables() {
         return kind == Kind.UPDATE
+                && !getsHead()
                 && isDisabled(stored.orElseThrow())
                 && !isDisabled(wanted.orElseThrow().definition());
+    }
+
+    /** Whether the stored job is a step that starts its pipeline, because that has no head yet. */
+    boolean getsHead() {
+        return pipeline().filter(pipeline -> !pipeline.equals(name)).isPresent()
+                && stored.isPresent()
+                && storedParents().isEmpty();
+    }
+
+    /** Whether it can change which steps of its pipeline are the last, or their branches. */
+    boolean reshapesPipeline() {
+        return !name.equals(pipeline().orElse(name))
+                && Stream.of("needs", "when", "join")
+                        .anyMatch(field -> !stored.map(job -> job.brief().get(field))
+                                .equals(wanted.map(
+                                        job -> job.definition().brief().get(field))));
     }
 
     /** The pipeline whose step it saves or deletes. */

@@ -6,6 +6,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobState;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
@@ -48,7 +49,19 @@ public final class Definition {
 
     /** The pipeline that its metadata names. */
     Optional<String> pipeline() {
-        return Optional.ofNullable(Fields.texts(brief(), "metadata").get(JobSource.PIPELINE_KEY));
+        return Optional.ofNullable(Fields.texts(brief(), "metadata").get(PipelineHead.KEY));
+    }
+
+    /** Whether it is a head whose file names this pipeline in {@code after}. */
+    boolean follows(String pipeline) {
+        return List.of(Fields.texts(brief(), "metadata")
+                        .getOrDefault(JobSource.AFTER_KEY, "")
+                        .split(",", -1))
+                .contains(pipeline);
+    }
+
+    boolean isHead() {
+        return SafeDefaults.isHead(brief());
     }
 
     /** All fields in display order. */

@@ -5,7 +5,7 @@ import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.file.Fault;
 import io.dkron.cli.file.JobFileException;
-import io.dkron.cli.file.JobSource;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.problem.Problem;
 import java.util.List;
 import java.util.Optional;
@@ -46,19 +46,22 @@ public final class OwnershipChecker {
         Optional<String> claimant = wanted.source().pipeline();
         Optional<String> owner = save.stored()
                 .flatMap(Definition::pipeline)
-                .filter(pipeline -> JobSource.isStepName(save.name(), pipeline));
+                .filter(pipeline -> PipelineHead.isStepName(save.name(), pipeline)
+                        || save.stored().orElseThrow().isHead());
         if (save.stored().isPresent() && !owner.equals(claimant)) {
             return Optional.of(
                     new Problem(
                             "name",
-                            owner.map(name -> "is a step of the pipeline " + name
+                            owner.map(name -> "belongs to the pipeline " + name
                                             + "; change it in that pipeline's file, or choose another name")
                                     .orElse(
-                                            "exists already and is not a step of this pipeline; rename the step, or delete that job")));
+                                            wanted.source().isHead()
+                                                    ? "is the name of a job already; rename the pipeline, or delete that job"
+                                                    : "exists already and is not a step of this pipeline; rename the step, or delete that job")));
         }
         return claimant.isEmpty() && wanted.definition().pipeline().isPresent()
                 ? Optional.of(new Problem(
-                        "metadata." + JobSource.PIPELINE_KEY,
+                        "metadata." + PipelineHead.KEY,
                         "is only for the steps of a file with kind: pipeline; remove it"))
                 : Optional.empty();
     }

@@ -8,6 +8,7 @@ import io.dkron.cli.file.Fault;
 import io.dkron.cli.file.JobFileException;
 import io.dkron.cli.file.JobParents;
 import io.dkron.cli.file.JobSource;
+import io.dkron.core.job.PipelineHead;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,7 +63,48 @@ public final class Planner {
         OwnershipChecker.check(changes);
         NodeCountChecker.check(changes);
         changes.addAll(deletions(jobs, prune, labels));
+        refuseOutdatedFollowers(changes);
+        movePausesToHeads(ordered, changes);
         return changes;
+    }
+
+    /** A pipeline without a head is paused by disabling its first step. @param saves the jobs of the first changes */
+    private static void movePausesToHeads(List<Checked> saves, List<Change> changes) {
+        Set<String> paused = changes.stream()
+                .filter(change ->
+                        change.getsHead() && Change.isDisabled(change.stored().orElseThrow()))
+                .flatMap(change -> change.pipeline().stream())
+                .collect(Collectors.toSet());
+        for (int i = 0; i < saves.size(); i++) {
+            Change change = changes.get(i);
+            if (change.getsHead() || paused.contains(change.name())) {
+                changes.set(i, Change.save(saves.get(i), change.stored(), change.version(), !change.getsHead()));
+            }
+        }
+    }
+
+    /** A pipeline follows the steps that were the last when it was applied, and would start too early after another was appended. */
+    private void refuseOutdatedFollowers(List<Change> changes) {
+        Set<String> planned = changes.stream().map(Change::name).collect(Collectors.toSet());
+        Set<String> reshaped = changes.stream()
+                .filter(Change::reshapesPipeline)
+                .flatMap(change -> change.pipeline().stream())
+                .collect(Collectors.toSet());
+        for (Change step : changes) {
+            step.pipeline()
+                    .filter(reshaped::contains)
+                    .ifPresent(pipeline -> dependents(step.name()).stream()
+                            .filter(name -> !planned.contains(name)
+                                    && stored(name)
+                                            .filter(job -> job.definition().follows(pipeline))
+                                            .isPresent())
+                            .findFirst()
+                            .ifPresent(follower -> {
+                                throw new IllegalStateException(
+                                        "the pipeline " + follower + " follows the last steps of " + pipeline
+                                                + ", which may change; apply both files together");
+                            }));
+        }
     }
 
     private Optional<Stored> stored(String name) {
@@ -78,8 +120,8 @@ public final class Planner {
         jobs.forEach(job -> job.source().pipeline().ifPresent(name -> pipelines.putIfAbsent(name, job.source())));
         List<Fault> faults = new ArrayList<>();
         pipelines.forEach((name, first) -> {
-            Set<String> removed = notInFiles(Map.of(JobSource.PIPELINE_KEY, name), files);
-            removed.removeIf(job -> !JobSource.isStepName(job, name));
+            Set<String> removed = notInFiles(Map.of(PipelineHead.KEY, name), files);
+            removed.removeIf(job -> !PipelineHead.isStepName(job, name));
             if (prune && labels.isEmpty()) {
                 going.addAll(removed);
             }

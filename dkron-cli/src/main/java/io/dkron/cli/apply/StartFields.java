@@ -16,7 +16,7 @@ final class StartFields {
 
     private StartFields() {}
 
-    /** Whether this saves the first step of a pipeline that nothing has started so far, as after a failed apply. */
+    /** Whether this saves the head of a pipeline that nothing has started so far, as after a failed apply. */
     static boolean areAddedBy(Change change) {
         return change.pipeline().isPresent()
                 && change.wanted()

@@ -12,8 +12,9 @@ import java.util.function.Function;
 
 /** A job in a file. Stored in a compact form, since there may be tens of thousands. Immutable. */
 public final class JobSource {
-    /** The key in {@code metadata} that names the pipeline that a job is a step of. */
-    public static final String PIPELINE_KEY = "dkron_pipeline";
+
+    /** The key in a head's {@code metadata} that lists the pipelines whose last steps it follows. */
+    public static final String AFTER_KEY = "dkron_after";
 
     private final Place place;
     private final String name;
@@ -48,7 +49,7 @@ public final class JobSource {
     }
 
     /**
-     * A step of a pipeline. Its fields may come from several files.
+     * A step or the head of a pipeline. Its fields may come from several files.
      *
      * @throws JobFileException if a value has no form in JSON
      */
@@ -65,9 +66,8 @@ public final class JobSource {
         return job;
     }
 
-    /** Anybody can set {@link #PIPELINE_KEY} in a job of their own, so the name must fit too. */
-    public static boolean isStepName(String job, String pipeline) {
-        return job.startsWith(pipeline + "-");
+    public boolean isHead() {
+        return pipeline.equals(Optional.of(name));
     }
 
     /** The pipeline that it was expanded from. */

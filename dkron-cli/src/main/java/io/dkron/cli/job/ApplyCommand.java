@@ -11,6 +11,7 @@ import io.dkron.cli.apply.DryRunner;
 import io.dkron.cli.apply.DuplicateFinder;
 import io.dkron.cli.apply.OnlyNodeResolver;
 import io.dkron.cli.apply.OpenRunFinder;
+import io.dkron.cli.apply.PipelineLossFinder;
 import io.dkron.cli.apply.Planner;
 import io.dkron.cli.apply.PoolChange;
 import io.dkron.cli.apply.PoolUseChecker;
@@ -61,7 +62,7 @@ public final class ApplyCommand extends ApiCommand {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "delete jobs without asking")
+            description = "delete jobs and take away the address of a webhook without asking")
     private boolean yes;
 
     /** Accepted, since the manual of 1.0.0 told scripts to pass it. It asks for what always happens. */
@@ -91,6 +92,13 @@ public final class ApplyCommand extends ApiCommand {
             warn(checked);
             List<Change> plan = new Planner(api).plan(checked, prune, labels);
             OpenRunFinder.warnings(api, plan).forEach(this::warn);
+            PipelineLossFinder.hookAddresses(plan).forEach(this::warn);
+            if (prune && labels.isEmpty() && files.hasDirectory()) {
+                PipelineLossFinder.withoutFile(api, plan)
+                        .forEach(name -> warn("the pipeline " + name
+                                + " is in none of these files, and keeps running; to delete it: dkron job delete "
+                                + name));
+            }
             DuplicateFinder.find(api, plan)
                     .forEach(duplicate -> warn(
                             duplicate.job(),
@@ -99,7 +107,7 @@ public final class ApplyCommand extends ApiCommand {
             if (dryRun) {
                 return preview(api, calendars, pools, plan);
             }
-            return agreed(plan) ? apply(api, calendars, pools, plan) : FAILED;
+            return agreedToHooks(plan) && agreed(plan) ? apply(api, calendars, pools, plan) : FAILED;
         } catch (JobFileException e) {
             e.faults().forEach(fault -> failed(Safe.text(fault.toString())));
             failed("nothing was changed");
@@ -145,6 +153,16 @@ public final class ApplyCommand extends ApiCommand {
 
     private boolean canAsk() {
         return surroundings().terminal().person() && !files.usesStandardInput();
+    }
+
+    private boolean agreedToHooks(List<Change> plan) {
+        if (yes
+                || PipelineLossFinder.hookAddresses(plan).isEmpty()
+                || (canAsk() && agrees("Do all senders use the pipeline's name?"))) {
+            return true;
+        }
+        failed("nothing was changed; use -y once all senders use the pipeline's name");
+        return false;
     }
 
     /** Asks before jobs are deleted, unless {@code -y} was given. */

@@ -61,7 +61,8 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
         String line = Safe.text(Fields.text(job, "name") + ": " + outcome(job));
         out.println(
                 switch (Fields.text(job, "state")) {
-                    case "success" -> surroundings.terminal().green(line);
+                    case "success" ->
+                        isStartedHead(job) ? line : surroundings.terminal().green(line);
                     case "failed" -> surroundings.terminal().red(line);
                     default -> line;
                 });
@@ -85,13 +86,23 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
 
     /** Such as {@code success, 2s} or {@code not reached (its condition on load was not met)}. */
     private static String outcome(Map<String, Object> job) {
+        if (isStartedHead(job)) {
+            return state(job);
+        }
         String message = Fields.text(job, "message");
         return state(job)
                 + took(job).map(time -> ", " + time).orElse("")
                 + (message.isEmpty() ? "" : " (" + message + ")");
     }
 
+    private static boolean isStartedHead(Map<String, Object> job) {
+        return Fields.text(job, "reason").equals("started");
+    }
+
     static String state(Map<String, Object> job) {
+        if (isStartedHead(job)) {
+            return "started";
+        }
         return Boolean.FALSE.equals(job.get("needed"))
                 ? "not needed"
                 : Fields.text(job, "state").replace('_', ' ');

@@ -5,6 +5,8 @@ import io.dkron.cli.file.JobFiles;
 import io.dkron.cli.file.JobSource;
 import io.dkron.cli.pipeline.PipelineExpander;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,6 +62,10 @@ final class FilesOption {
         }
         return contents.withJobs(new PipelineExpander(inputs)
                 .expand(contents).stream().map(JobSource::withSafeDefaults).toList());
+    }
+
+    boolean hasDirectory() {
+        return names.stream().anyMatch(name -> Files.isDirectory(Path.of(name)));
     }
 
     boolean usesStandardInput() {

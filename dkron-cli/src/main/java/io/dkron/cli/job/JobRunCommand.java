@@ -6,6 +6,7 @@ import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.When;
+import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.json.Json;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "run",
         description = {
-            "Run a job now, and wait until it has ended on every node.",
+            "Run a job or a pipeline now, and wait until it has ended on every node.",
             "Exits with 0 if it succeeded on all nodes, with 1 otherwise."
         })
 final class JobRunCommand extends ApiCommand {
@@ -78,12 +79,17 @@ final class JobRunCommand extends ApiCommand {
         Answer answer = api.ask(call.with("Prefer", "respond-async"));
         answer.warnings().forEach(warning -> err().println("warning: " + Safe.text(warning)));
         String group = answer.header("Dkron-Execution-Group").orElse("");
+        Map<String, Object> job = answer.body().length > 0 ? answer.object() : Map.of();
+        boolean isPipeline = SafeDefaults.isHead(job);
+        if (isPipeline) {
+            name = Fields.text(job, "name"); // its only first step stands for it
+        }
         Optional<String> queued = answer.header("Dkron-Queue-Id").filter(id -> group.isEmpty());
         if (!wait) {
             out().println(Safe.text(name + queued.map(id -> " queued, id " + id).orElse(" started, group " + group)));
             return OK;
         }
-        boolean ephemeral = answer.body().length > 0 && Fields.flag(answer.object(), "ephemeral");
+        boolean ephemeral = Fields.flag(job, "ephemeral");
         Runs runs = new Runs(api, name);
         Instant from = surroundings().clock().instant();
         Optional<String> started = queued.isPresent()
@@ -93,11 +99,14 @@ final class JobRunCommand extends ApiCommand {
         if (started.isEmpty()) {
             return FAILED;
         }
+        if (isPipeline && chainRunOf(runs, started.get()).isPresent()) {
+            return followChain(api, runs, started.get(), longest.map(from::plus));
+        }
         int exit = follow(runs, started.get(), from, longest, ephemeral);
         boolean hasFollowers = chain
                 && api.find(Call.get(Call.job(name, "")))
-                        .filter(job ->
-                                !Fields.strings(job.object(), "dependent_jobs").isEmpty())
+                        .filter(found -> !Fields.strings(found.object(), "dependent_jobs")
+                                .isEmpty())
                         .isPresent();
         return hasFollowers ? followChain(api, runs, started.get(), longest.map(from::plus)) : exit;
     }
@@ -107,11 +116,15 @@ final class JobRunCommand extends ApiCommand {
         out().flush();
     }
 
-    private int followChain(ApiClient api, Runs runs, String group, Optional<Instant> deadline) {
-        Optional<String> id = runs.ofGroup(group).orElse(List.of()).stream()
+    private static Optional<String> chainRunOf(Runs runs, String group) {
+        return runs.ofGroup(group).orElse(List.of()).stream()
                 .map(run -> Fields.text(run, "chain_run"))
                 .filter(text -> !text.isEmpty())
                 .findFirst();
+    }
+
+    private int followChain(ApiClient api, Runs runs, String group, Optional<Instant> deadline) {
+        Optional<String> id = chainRunOf(runs, group);
         if (id.isEmpty()) {
             failed("run group " + group + " has no chain run: the job was changed");
             return FAILED;

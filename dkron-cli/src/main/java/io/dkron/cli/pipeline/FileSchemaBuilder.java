@@ -99,6 +99,11 @@ public final class FileSchemaBuilder {
         keys.put(
                 "repeat",
                 described(mapOf(arrayOf(SCALAR)), "One copy of the step for each combination of these values."));
+        keys.put(
+                "after",
+                described(
+                        anyOf(SCALAR, arrayOf(SCALAR)),
+                        "The jobs or pipelines that it follows, in place of a schedule."));
         keys.put("use", described(TEXT, "A file with kind: steps, relative to this one."));
         return keys;
     }

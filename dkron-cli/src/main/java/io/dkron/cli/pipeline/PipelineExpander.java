@@ -21,6 +21,8 @@ public final class PipelineExpander {
     private final Map<String, Value> inputs = new LinkedHashMap<>();
     private final ExpansionLimits limits = new ExpansionLimits();
     private final Map<String, Place> pipelines = new HashMap<>();
+    private final Map<String, SourceValue> tops = new LinkedHashMap<>();
+    private final Map<String, StepGraph> graphs = new HashMap<>();
     private final List<Fault> faults = new ArrayList<>();
 
     /** @param inputs the values of {@code --var} and {@code --var-file} */
@@ -29,7 +31,7 @@ public final class PipelineExpander {
     }
 
     /**
-     * The jobs of the files, followed by the steps of their pipelines.
+     * The jobs of the files, followed by the head and the steps of each pipeline.
      *
      * @throws JobFileException with the first error in the structure of each pipeline, or all errors in its fields
      * @throws IllegalArgumentException if no pipeline declares one of the inputs
@@ -37,18 +39,22 @@ public final class PipelineExpander {
     public List<JobSource> expand(JobFiles.Contents files) {
         checkInputs(files.pipelines());
         List<JobSource> jobs = new ArrayList<>(files.jobs());
-        for (PipelineSource pipeline : files.pipelines()) {
-            try {
-                jobs.addAll(expand(pipeline));
-            } catch (JobFileException e) {
-                faults.addAll(e.faults());
-            }
-        }
+        files.pipelines().forEach(pipeline -> collectFaults(() -> read(pipeline)));
+        // A pipeline can follow one in a later file.
+        tops.forEach((name, top) -> collectFaults(() -> jobs.addAll(jobs(name, top, graphs.get(name)))));
         JobFiles.duplicateJobs(jobs, faults);
         if (!faults.isEmpty()) {
             throw new JobFileException(faults);
         }
         return jobs;
+    }
+
+    private void collectFaults(Runnable work) {
+        try {
+            work.run();
+        } catch (JobFileException e) {
+            faults.addAll(e.faults());
+        }
     }
 
     /** A mistyped name would apply the file's own value without notice. */
@@ -64,7 +70,7 @@ public final class PipelineExpander {
         }
     }
 
-    private List<JobSource> expand(PipelineSource source) {
+    private void read(PipelineSource source) {
         SourceValue document = source.document();
         PipelineKeys.check(document, PipelineKeys.PIPELINE, "a pipeline");
         SourceValue vars = document.section("vars");
@@ -81,25 +87,14 @@ public final class PipelineExpander {
         // Every step gets the zone, since its own times of day, as in done_by, are meant in it too.
         StepGraph graph = new StepExpander(new StepsFileReader(source.tree()), limits)
                 .expand(new StepExpander.Context(document, name, variables, top.filter("timezone"::equals)));
-        checkOneFirstStep(graph);
-        return jobs(name, top, graph);
-    }
-
-    private static void checkOneFirstStep(StepGraph graph) {
-        List<PipelineStep> first =
-                graph.steps().stream().filter(step -> step.needs().isEmpty()).toList();
-        if (first.size() > 1) {
-            throw first.get(1)
-                    .fields()
-                    .error("a pipeline has one first step, but neither "
-                            + first.get(0).name() + " nor " + first.get(1).name()
-                            + " follows another; put a step before them");
-        }
+        tops.put(name, top);
+        graphs.put(name, graph);
     }
 
     private List<JobSource> jobs(String name, SourceValue top, StepGraph graph) {
         StepConverter converter = new StepConverter(name, top, graph);
         List<JobSource> jobs = new ArrayList<>();
+        jobs.add(JobSource.ofStep(name, new HeadConverter(name, top, graphs).convert()));
         for (PipelineStep step : graph.steps()) {
             limits.addCopy(top.section("params"));
             step.needs().forEach(limits::addCopy);

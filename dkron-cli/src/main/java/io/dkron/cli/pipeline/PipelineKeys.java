@@ -22,12 +22,26 @@ final class PipelineKeys {
             "misfire_limit",
             "misfire_grace");
 
-    /** The job fields at the top of a file that go to the first step. */
-    static final List<String> FIRST_STEP =
-            join(START, "overlap", "concurrency", "starts_at", "expires_at", "disabled", "description", "links");
+    /** The keys that a pipeline with {@code after} cannot have, since it runs in the chain runs of others. */
+    static final List<String> OWN_START = join(START, "cron", "overlap", "concurrency");
 
-    static final List<String> PIPELINE = join(
-            FIRST_STEP, "kind", "name", "cron", "timezone", "chain_timeout", "params", "vars", "defaults", "steps");
+    /** The job fields at the top of a file that go to the head. */
+    static final List<String> HEAD = join(
+            START,
+            "overlap",
+            "concurrency",
+            "starts_at",
+            "expires_at",
+            "disabled",
+            "description",
+            "links",
+            "timezone",
+            "params",
+            "join_period",
+            "join_newest");
+
+    static final List<String> PIPELINE =
+            join(HEAD, "kind", "name", "after", "cron", "chain_timeout", "vars", "defaults", "steps");
     static final List<String> STEPS_FILE = List.of("kind", "vars", "defaults", "steps");
 
     static final List<String> DEFAULTS = join(

@@ -1,15 +1,13 @@
 package io.dkron.cli.pipeline;
 
-import io.dkron.cli.file.JobSource;
 import io.dkron.cli.file.SourceValue;
-import io.dkron.cli.importing.CrontabConverter;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.job.SafeDefaults;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Turns the steps of one pipeline into the fields of jobs. Immutable. */
 final class StepConverter {
@@ -30,7 +28,7 @@ final class StepConverter {
 
     SourceValue convert(PipelineStep step) {
         SourceValue own = step.fields();
-        SourceValue job = step.needs().isEmpty() ? first(own) : follower(step);
+        SourceValue job = follower(step.needs().isEmpty() ? first(step) : step);
         // A step's own "chain_timeout: null" keeps the limit away, so the key counts and not its value.
         if (top.find("chain_timeout").isPresent()
                 && !graph.isHandler(step)
@@ -43,35 +41,28 @@ final class StepConverter {
                 .over(own.replacedBy(Map.of()).with("name", step.name()));
     }
 
-    private SourceValue first(SourceValue own) {
-        SourceValue start = top.filter(PipelineKeys.FIRST_STEP::contains).with("schedule", schedule());
-        SourceValue job = own.replacedBy(start.over(own).map());
-        return withParams(job, top.section("params"));
+    /** It follows the head, which takes the values of its parameters. */
+    private PipelineStep first(PipelineStep step) {
+        SourceValue own = step.fields();
+        return new PipelineStep(
+                step.name(),
+                own.find("params")
+                        .map(params -> own.with("params", inherited(params)))
+                        .orElse(own),
+                List.of(own.replacedBy(Map.of()).with("job", pipeline)));
     }
 
-    private SourceValue schedule() {
-        Optional<SourceValue> cron = top.find("cron");
-        if (cron.isEmpty()) {
-            // A key without a value is a mistake, and would give a pipeline that never starts.
-            Stream.of("cron", "schedule").filter(top.map()::containsKey).forEach(top::require);
-            return top.find("schedule").orElse(top.replacedBy("@manually"));
-        }
-        if (top.find("schedule").isPresent()) {
-            throw cron.get().error("cannot be combined with schedule; keep one of them");
-        }
-        try {
-            return cron.get().replacedBy(CrontabConverter.schedule(cron.get().text(), pipeline.hashCode()));
-        } catch (IllegalArgumentException e) {
-            throw cron.get().error(e.getMessage());
-        }
+    static SourceValue inherited(SourceValue params) {
+        Map<String, SourceValue> inherited = new LinkedHashMap<>();
+        params.map()
+                .forEach((name, keys) ->
+                        inherited.put(name, keys.isNull() ? keys : keys.with("inherit", keys.replacedBy(true))));
+        return params.replacedBy(inherited);
     }
 
     private SourceValue follower(PipelineStep step) {
-        SourceValue declared = top.section("params");
-        Map<String, SourceValue> inherited = new LinkedHashMap<>();
-        declared.map().forEach((name, keys) -> inherited.put(name, keys.with("inherit", keys.replacedBy(true))));
         SourceValue job = step.fields().with("needs", step.needs().get(0).replacedBy(step.needs()));
-        return withParams(job, declared.replacedBy(inherited));
+        return withParams(job, inherited(top.section("params")));
     }
 
     private static SourceValue withParams(SourceValue job, SourceValue shared) {
@@ -92,9 +83,9 @@ final class StepConverter {
 
     private SourceValue owned(SourceValue job) {
         SourceValue metadata = job.section("metadata");
-        if (metadata.map().containsKey(JobSource.PIPELINE_KEY)) {
-            throw metadata.map().get(JobSource.PIPELINE_KEY).error("is set by Dkron; remove it");
+        if (metadata.map().containsKey(PipelineHead.KEY)) {
+            throw metadata.map().get(PipelineHead.KEY).error("is set by Dkron; remove it");
         }
-        return job.with("metadata", metadata.with(JobSource.PIPELINE_KEY, pipeline));
+        return job.with("metadata", metadata.with(PipelineHead.KEY, pipeline));
     }
 }

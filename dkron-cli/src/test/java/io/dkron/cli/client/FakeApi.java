@@ -417,7 +417,7 @@ public final class FakeApi implements AutoCloseable {
             return refused.get();
         }
         List<JobName> dependents = dependents(job);
-        if (!dependents.isEmpty() && !query.equals("cascade=true")) {
+        if (!dependents.isEmpty() && !query.startsWith("cascade=true")) {
             return problem(
                     409,
                     "has-dependents",
@@ -529,10 +529,7 @@ public final class FakeApi implements AutoCloseable {
 
     private List<JobName> dependents(String job) {
         return jobs.values().stream()
-                .filter(each -> each.definition()
-                        .parent()
-                        .filter(parent -> parent.value().equals(job))
-                        .isPresent())
+                .filter(each -> each.definition().parents().contains(new JobName(job)))
                 .map(Job::name)
                 .toList();
     }

@@ -3,10 +3,16 @@ package io.dkron.cli.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ApplyPipelineTest extends CommandTest {
     private String pipeline(String name, String... steps) {
@@ -27,16 +33,19 @@ class ApplyPipelineTest extends CommandTest {
     void aNewPipelineGetsItsScheduleAndHookLast() {
         String file = pipeline("p", "a", "b");
         server.beforeNextSave(() -> server.beforeNextSave(() -> {
-            assertThat(server.job("p-a").schedule()).isEqualTo("@manually");
-            assertThat(server.job("p-a").isSet(JobFields.HOOK)).isFalse();
+            assertThat(server.job("p").schedule()).isEqualTo("@manually");
+            assertThat(server.job("p").isSet(JobFields.HOOK)).isFalse();
         }));
 
-        assertThat(dkron("apply", "-f", file).ends(0).out().lines()).containsExactly("p-b created", "p-a created");
+        assertThat(dkron("apply", "-f", file).ends(0).out().lines())
+                .containsExactly("p-a created", "p-b created", "p created");
 
-        assertThat(server.writes()).containsExactly("PUT /v1/jobs/p-a", "PUT /v1/jobs/p-b", "PUT /v1/jobs/p-a");
-        assertThat(server.job("p-a").schedule()).isEqualTo("0 0 2 * * *");
-        assertThat(server.job("p-a").isSet(JobFields.HOOK)).isTrue();
-        assertThat(dkron("apply", "-f", file).ends(0).out().lines()).containsExactly("p-a unchanged", "p-b unchanged");
+        assertThat(server.writes())
+                .containsExactly("PUT /v1/jobs/p", "PUT /v1/jobs/p-a", "PUT /v1/jobs/p-b", "PUT /v1/jobs/p");
+        assertThat(server.job("p").schedule()).isEqualTo("0 0 2 * * *");
+        assertThat(server.job("p").isSet(JobFields.HOOK)).isTrue();
+        assertThat(dkron("apply", "-f", file).ends(0).out().lines())
+                .containsExactly("p unchanged", "p-a unchanged", "p-b unchanged");
     }
 
     @Test
@@ -48,8 +57,7 @@ class ApplyPipelineTest extends CommandTest {
         for (String command : List.of("apply", "validate")) {
             assertThat(dkron(command, "-f", pipeline("p", "a", "b")).ends(1).err())
                     .contains("p.yaml:7: job p-b: name: exists already and is not a step of this pipeline");
-            assertThat(dkron(command, "-f", pipeline("q-a", "b")).ends(1).err())
-                    .contains("is a step of the pipeline q;");
+            assertThat(dkron(command, "-f", pipeline("q-a", "b")).ends(1).err()).contains("belongs to the pipeline q;");
         }
         assertThat(server.writes()).isEqualTo(before);
     }
@@ -62,22 +70,22 @@ class ApplyPipelineTest extends CommandTest {
         assertThat(dkron("apply", "-f", file).ends(1).err())
                 .contains("job p-b: somebody else changed it", "1 steps were not saved", "has no schedule or hook yet");
 
-        assertThat(server.names()).containsExactly("p-a", "p-b");
+        assertThat(server.names()).containsExactly("p", "p-a", "p-b");
         assertThat(server.job("p-b").owner()).isEqualTo("other");
-        assertThat(server.job("p-a").schedule()).isEqualTo("@manually");
+        assertThat(server.job("p").schedule()).isEqualTo("@manually");
 
         dkron("apply", "-f", pipeline("p", "a", "c")).ends(0);
-        assertThat(server.writes()).endsWith("PUT /v1/jobs/p-c", "PUT /v1/jobs/p-a");
-        assertThat(server.job("p-a").schedule()).isEqualTo("0 0 2 * * *");
+        assertThat(server.writes()).endsWith("PUT /v1/jobs/p-c", "PUT /v1/jobs/p");
+        assertThat(server.job("p").schedule()).isEqualTo("0 0 2 * * *");
     }
 
     @Test
-    void aFirstStepThatIsReplacedBeforeItGetsItsScheduleStaysReplaced() {
-        server.beforeNextSave(() -> server.beforeNextSave(() -> storeForeign("p-a")));
+    void aHeadThatIsReplacedBeforeItGetsItsScheduleStaysReplaced() {
+        server.beforeNextSave(() -> server.beforeNextSave(() -> storeForeign("p")));
 
         dkron("apply", "-f", pipeline("p", "a", "b")).ends(1);
 
-        assertThat(server.job("p-a").owner()).isEqualTo("other");
+        assertThat(server.job("p").owner()).isEqualTo("other");
     }
 
     @Test
@@ -108,11 +116,11 @@ class ApplyPipelineTest extends CommandTest {
         assertThat(dkron("apply", "-f", file("j.yaml", "name: p-a\nschedule: '@daily'"))
                         .ends(1)
                         .err())
-                .contains("is a step of the pipeline p");
+                .contains("belongs to the pipeline p");
         assertThat(dkron("apply", "-f", file("j.yaml", "name: p-a\n" + claim))
                         .ends(1)
                         .err())
-                .contains("is a step of the pipeline p");
+                .contains("belongs to the pipeline p");
         assertThat(dkron("apply", "-f", file("j.yaml", "name: j\n" + claim))
                         .ends(1)
                         .err())
@@ -141,9 +149,9 @@ class ApplyPipelineTest extends CommandTest {
         assertThat(server.writes()).isEqualTo(before);
 
         dkron("apply", "-f", shorter, "--prune", "-y").ends(0);
-        assertThat(server.names()).containsExactly("p-a", "p-c", "p-foreign", "q-a");
+        assertThat(server.names()).containsExactly("p", "p-a", "p-c", "p-foreign", "q", "q-a");
         dkron("apply", "-f", shorter, "--prune", "-l", "team=x", "-y").ends(0);
-        assertThat(server.names()).containsExactly("p-a", "p-c", "q-a");
+        assertThat(server.names()).containsExactly("p", "p-a", "p-c", "q", "q-a");
     }
 
     @Test
@@ -153,7 +161,70 @@ class ApplyPipelineTest extends CommandTest {
         dkron("apply", "-f", pipeline("p", "a")).ends(0);
         dkron("apply", "-f", pipeline("p", "a"), "--prune", "-y").ends(0);
 
-        assertThat(server.names()).containsExactly("other", "p-a");
+        assertThat(server.names()).containsExactly("other", "p", "p-a");
+    }
+
+    @Test
+    void aJobWithThePipelinesNameStopsIt() {
+        storeForeign("p");
+
+        assertThat(dkron("apply", "-f", pipeline("p", "a")).ends(1).err())
+                .contains("job p: name: is the name of a job already");
+        assertThat(server.writes()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "renamed"})
+    void aPipelineWithoutAHeadGetsOneWithItsPause(String first) {
+        server.storeApplied(
+                "{\"name\":\"p-a\",\"schedule\":\"0 0 2 * * *\",\"disabled\":true,\"metadata\":{\"dkron_pipeline\":\"p\"}}");
+
+        assertThat(dkron("apply", "-f", pipeline("p", first), "--prune", "-y")
+                        .ends(0)
+                        .out())
+                .contains("p created, and stays disabled");
+
+        assertThat(server.writes()).startsWith("PUT /v1/jobs/p", "PUT /v1/jobs/p-" + first);
+        assertThat(server.job("p").disabled()).isTrue();
+        assertThat(server.job("p").schedule()).isEqualTo("0 0 2 * * *");
+        assertThat(server.job("p-" + first).disabled()).isFalse();
+    }
+
+    @Test
+    void anotherFirstStepTakesAnAddressOfTheHookOnlyIfThatIsConfirmed() {
+        dkron("apply", "-f", pipeline("p", "a")).ends(0);
+        List<String> before = server.writes();
+
+        assertThat(dkron("apply", "-f", pipeline("p", "new", "a")).ends(1).err())
+                .contains("/v1/hooks/p-a will no longer start the pipeline; senders must use /v1/hooks/p");
+        assertThat(server.writes()).isEqualTo(before);
+        dkron("apply", "-f", pipeline("p", "new", "a"), "-y").ends(0);
+        dkron("apply", "-f", pipeline("p", "new", "a", "b")).ends(0);
+    }
+
+    @Test
+    void aPipelineThatOthersFollowChangesItsLastStepsOnlyTogetherWithThem() {
+        String follower = file("q.yaml", "kind: pipeline\nname: q\nafter: p\nsteps: [{name: a, run: x}]");
+        dkron("apply", "-f", follower, "-f", pipeline("p", "a")).ends(0);
+
+        assertThat(dkron("apply", "-f", pipeline("p", "a", "b")).ends(1).err())
+                .contains("the pipeline q follows the last steps of p");
+        dkron("apply", "-f", pipeline("p", "a")).ends(0);
+        dkron("apply", "-f", follower, "-f", pipeline("p", "a", "b")).ends(0);
+        assertThat(server.job("q").parents()).containsExactly(new JobName("p-b"));
+    }
+
+    @Test
+    void pruningAFolderNamesAPipelineWhoseFileIsGone() throws IOException {
+        pipeline("p", "a");
+        String gone = pipeline("q", "a");
+        dkron("apply", "-f", folder.toString()).ends(0);
+        Files.delete(Path.of(gone));
+
+        assertThat(dkron("apply", "-f", folder.toString(), "--prune").ends(0).err())
+                .contains("the pipeline q is in none of these files")
+                .doesNotContain("pipeline p ");
+        assertThat(server.names()).contains("q", "q-a");
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Need;
+import io.dkron.core.job.Overlap;
 import io.dkron.core.job.ShellEnv;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
@@ -52,7 +53,14 @@ class RenderCommandTest extends CommandTest {
                 .toArray(String[]::new));
     }
 
+    /** Without the head. */
     private Map<String, JobDefinition> render(String body, String... flags) {
+        Map<String, JobDefinition> steps = renderAll(body, flags);
+        steps.remove("p");
+        return steps;
+    }
+
+    private Map<String, JobDefinition> renderAll(String body, String... flags) {
         byte[] yaml = attempt(body, flags).ends(0).out().getBytes(UTF_8);
         Map<String, JobDefinition> jobs = new LinkedHashMap<>();
         for (JobSource job : new JobFiles(new ByteArrayInputStream(yaml), false, false)
@@ -81,8 +89,8 @@ class RenderCommandTest extends CommandTest {
     }
 
     @Test
-    void stepsFollowEachOtherAndOnlyTheFirstStartsByItself() {
-        Map<String, JobDefinition> jobs = render("""
+    void stepsFollowEachOtherAndOnlyTheHeadStartsByItself() {
+        Map<String, JobDefinition> jobs = renderAll("""
                 cron: 30 2 * * 7
                 timezone: Europe/Berlin
                 overlap: queue
@@ -93,8 +101,8 @@ class RenderCommandTest extends CommandTest {
                   - {name: b, run: y, params: {own: {default: z}}}
                 """);
 
-        assertThat(jobs).containsOnlyKeys("p-a", "p-b");
-        JobDefinition first = jobs.get("p-a");
+        assertThat(jobs).containsOnlyKeys("p", "p-a", "p-b");
+        JobDefinition first = jobs.get("p");
         JobDefinition second = jobs.get("p-b");
         assertThat(first.schedule()).matches("0 30 2 \\* \\* (0|SUN)");
         assertThat(second.schedule()).isEmpty();
@@ -110,6 +118,52 @@ class RenderCommandTest extends CommandTest {
             assertThat(job.metadata()).containsEntry("dkron_pipeline", "p");
         });
         assertThat(server.asked()).isEmpty();
+    }
+
+    @Test
+    void theHeadStartsAllFirstStepsAndTakesTheirParameters() {
+        Map<String, JobDefinition> jobs = renderAll("""
+        defaults: {run: x, metadata: {team: t}, owner_email: t@example.com}
+        steps:
+        - {name: a, params: {limit: {default: 5}}}
+        - {name: b, needs: []}
+        """);
+
+        JobDefinition head = jobs.get("p");
+        assertThat(head.isHead()).isTrue();
+        assertThat(head.get(JobFields.OVERLAP)).isEqualTo(Overlap.QUEUE);
+        assertThat(head.metadata()).containsEntry("team", "t");
+        assertThat(head.ownerEmail()).isEqualTo("t@example.com");
+        assertThat(head.get(JobFields.PARAMS))
+                .extracting(p -> p.name() + " " + p.inherit())
+                .containsExactly("limit false");
+        assertThat(jobs.get("p-a").get(JobFields.PARAMS))
+                .extracting(p -> p.name() + " " + p.inherit())
+                .containsExactly("limit true");
+        assertThat(List.of("p-a", "p-b"))
+                .allMatch(step -> parents(jobs.get(step)).equals(List.of("p")));
+        assertThat(renderAll("concurrency: allow\n" + ONE_STEP).get("p").isExclusive())
+                .isFalse();
+    }
+
+    @Test
+    void afterStandsForAJobOrTheLastStepsOfAPipeline() {
+        String other = file("q.yaml", """
+        kind: pipeline
+        name: q
+        defaults: {run: x}
+        steps:
+        - {name: a}
+        - {name: b, needs: [{job: a, when: {mode: full}}]}
+        - {name: c, needs: [{job: a, when: {mode: delta}}]}
+        - {name: alarm, needs: [{job: a, on: failure}]}
+        """);
+
+        assertThat(renderAll("after: [q, rates]\njoin_period: day\n" + ONE_STEP, "-f", other)
+                        .get("p")
+                        .needs())
+                .extracting(need -> need.job() + " " + need.optional())
+                .containsExactlyInAnyOrder("q-b true", "q-c true", "rates false");
     }
 
     @Test
@@ -402,7 +456,9 @@ class RenderCommandTest extends CommandTest {
                 arguments("steps: [{name: a, run: '${var:-v}'}]", "without a name"),
                 arguments("steps: [{name: a, run: x, tags: {'${var:v}': b}}]", "has a variable in a key"),
                 arguments("steps: [{name: a, run: x}, {name: b, run: x, needs: [c]}]", "no step of this file matches"),
-                arguments("steps: [{name: a, run: x}, {name: b, run: x, needs: []}]", "has one first step"),
+                arguments("after: x\ncron: 0 2 * * *\n" + ONE_STEP, "cron: cannot be combined with after"),
+                arguments("after: []\n" + ONE_STEP, "must name a job or a pipeline"),
+                arguments("overlap_scope: job\n" + ONE_STEP, "give overlap to a step"),
                 arguments("steps: [{name: a, run: x}, {name: b, run: x, needs: }]", "needs: is required"),
                 arguments("steps: [{name: a, run: x}, {name: b, run: x, when: {v: }}]", "when.v: "),
                 arguments(
@@ -472,7 +528,7 @@ class RenderCommandTest extends CommandTest {
         for (long seed = 0; seed < 60; seed++) {
             Random random = new Random(seed);
             List<String> lines = new ArrayList<>(List.of("- {name: s0, needs: []}\n"));
-            Map<String, List<String>> edges = new HashMap<>(Map.of("p-s0", List.of()));
+            Map<String, List<String>> edges = new HashMap<>(Map.of("p-s0", List.of("p")));
             Set<String> work = new HashSet<>(Set.of("p-s0"));
             for (int step = 1; step < 12; step++) {
                 List<Integer> above = random.ints(3, 0, step).distinct().boxed().toList();
@@ -497,7 +553,7 @@ class RenderCommandTest extends CommandTest {
             Map<String, JobDefinition> jobs =
                     render("chain_timeout: 1h\ndefaults: {run: x}\nsteps:\n" + String.join("", lines));
 
-            List<String> before = new ArrayList<>();
+            List<String> before = new ArrayList<>(List.of("p"));
             assertThat(jobs.keySet()).as("seed %d", seed).isEqualTo(edges.keySet());
             for (JobDefinition job : jobs.values()) {
                 String name = job.name().value();

@@ -56,7 +56,8 @@ public record Caller(String name, List<Grant> grants) {
     /** The grants with which this caller may save the job: they cover it, and it has the tags that they require. */
     public List<Grant> grantsToSave(JobDefinition job) {
         return grants.stream()
-                .filter(grant -> grant.allows(Role.EDIT, job) && grant.nodes().allows(job))
+                .filter(grant -> grant.allows(Role.EDIT, job)
+                        && (job.isHead() || grant.nodes().allows(job)))
                 .toList();
     }
 

@@ -73,11 +73,11 @@ public record Grant(Role role, String scope, NodeLimit nodes) {
         return role.covers(needed) && (unlimited() || covers(scope, job));
     }
 
-    /** Whether a scope, by name or by metadata, is about this job. */
+    /** Whether a scope, by name or by metadata, is about this job. One that has all steps of a pipeline by name has its head too. */
     public static boolean covers(String scope, JobDefinition job) {
         int equals = scope.indexOf('=');
         if (equals < 0) {
-            return Glob.matches(scope, job.name().value());
+            return Glob.matches(scope, job.name().value()) || (job.isHead() && Glob.matches(scope, job.name() + "-*"));
         }
         String value = job.metadata().get(scope.substring(0, equals));
         return value != null && Glob.matches(scope.substring(equals + 1), value);

@@ -63,7 +63,7 @@ public final class NodeFilter {
 
     /** Why the member does not run this job, whatever its state. */
     public Optional<Exclusion> mismatch(Member member, JobDefinition job) {
-        if (WorkerTarget.of(job).isPresent()) {
+        if (!job.runsOnNodes()) {
             return Optional.of(Exclusion.UNSUPPORTED);
         }
         if (!TargetSelector.accepts(member, job.tags())) {

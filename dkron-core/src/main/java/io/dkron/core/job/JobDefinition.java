@@ -396,4 +396,21 @@ public final class JobDefinition {
                 .map(Need::job)
                 .toList();
     }
+
+    /** See {@link PipelineHead}. */
+    public boolean isHead() {
+        return executor().equals(PipelineHead.EXECUTOR)
+                && PipelineHead.isHead(
+                        name.value(), executor(), Optional.ofNullable(metadata().get(PipelineHead.KEY)));
+    }
+
+    /** Whether nodes run it, and not workers or the leader. */
+    public boolean runsOnNodes() {
+        return WorkerTarget.of(this).isEmpty() && !isHead();
+    }
+
+    /** Whether its next run waits or is skipped until its followers have ended too. */
+    public boolean excludesChainRuns() {
+        return isSet(JobFields.OVERLAP_SCOPE) || (isHead() && isExclusive());
+    }
 }

@@ -505,6 +505,14 @@ public final class JobFields {
             .advanced()
             .add();
 
+    public static final JobField<Boolean> JOIN_NEWEST = field(
+                    "join_newest", flag(), FieldGroup.DEPENDENCIES, "Join the newest runs")
+            .help(
+                    "Where independent parents share no period and no round, the job takes the newest run of each, however old it is.")
+            .example("true")
+            .advanced()
+            .add();
+
     // New fields go above this line.
     private static final List<JobField<?>> ALL = List.copyOf(TABLE);
     private static final List<String> NAMES =

@@ -39,6 +39,7 @@ public final class JobRules {
                 "the job can not have itself as parent");
         NeedsType.checkParents(job, problems);
         pipeline(job, problems);
+        PipelineHead.check(job, problems);
         TaskPolicyType.checkJob(job, problems);
         if (job.executor().equals("shell")) {
             shell(job, problems);
@@ -117,7 +118,7 @@ public final class JobRules {
         }
         if (job.executor().isEmpty()) {
             doubts.add("executor", "no executor: runs of this job fail");
-        } else if (WorkerTarget.of(job).isEmpty() && !hasExecutor.test(job.executor())) {
+        } else if (job.runsOnNodes() && !hasExecutor.test(job.executor())) {
             doubts.add("executor", "no live member has executor " + job.executor());
         }
         Jitter.warning(job).ifPresent(text -> doubts.add("jitter", text));

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * @param reruns as many groups that worked for older instants, and so say nothing about the job's health
  * @param missedCount number of missed firings
  * @param skippedCount number of firings skipped by {@code forbid}
- * @param formerSchedules oldest first; kept only for a first job above a join by period or round
+ * @param formerSchedules oldest first; kept only for a head, and for a first job above a join by period or round
  * @param pinned the runs that the last edit of its calendars or day rules would have repeated or lost
  * @param tasks see {@link TaskHealth}
  * @param unknown fields of the stored record that this version does not know, as JSON by name; they are kept when the

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -106,12 +107,21 @@ public final class SafeDefaults {
 
     /** On how many nodes the job runs at most; {@link TagCounts#ALL} for all that match. */
     public static int maxNodes(Map<String, Object> job) {
-        if (WorkerTarget.EXECUTOR.equals(job.get("executor"))) {
+        if (WorkerTarget.EXECUTOR.equals(job.get("executor")) || isHead(job)) {
             return 1;
         }
         Map<String, String> tags = new LinkedHashMap<>();
         section(job, TAGS).forEach((key, value) -> tags.put(key, value.toString()));
         return TagCounts.smallest(tags);
+    }
+
+    /** See {@link PipelineHead}. */
+    public static boolean isHead(Map<String, Object> job) {
+        return PipelineHead.isHead(
+                String.valueOf(job.get("name")),
+                String.valueOf(job.get("executor")),
+                Optional.ofNullable(section(job, "metadata").get(PipelineHead.KEY))
+                        .map(Object::toString));
     }
 
     private static boolean runsOnAllMatchingNodes(Map<String, Object> job) {

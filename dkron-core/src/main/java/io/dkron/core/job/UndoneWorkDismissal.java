@@ -65,6 +65,11 @@ public record UndoneWorkDismissal(JobName job, SortedMap<LocalDate, DaySummary> 
                         days.containsKey(day.getKey()) && days.get(day.getKey()).covers(day.getValue()));
     }
 
+    /** Whether a run that began at this time, or was missed then, is no newer than the dismissed ones. */
+    public boolean covers(Instant time) {
+        return days.values().stream().anyMatch(day -> !day.newest().isBefore(time));
+    }
+
     public byte[] write() {
         Map<String, Object> byDay = new TreeMap<>();
         days.forEach((day, summary) -> byDay.put(

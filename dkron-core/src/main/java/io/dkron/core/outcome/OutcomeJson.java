@@ -10,10 +10,14 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
+import io.dkron.core.problem.Problems;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The stored forms of outcomes. Reading ignores unknown fields, and throws on damage. */
@@ -31,8 +35,24 @@ public final class OutcomeJson {
                 }
                 case ScheduleChange change -> {
                     change.before().write(json.text("kind", "edit").time("written", change.at()));
-                    seconds(json, "dates", change.missed().stream().filter(WorkUnit::isDated));
-                    seconds(json, "times", change.missed().stream().filter(unit -> !unit.isDated()));
+                    Predicate<WorkUnit> hasOldZone =
+                            unit -> unit.zone().equals(change.before().zone());
+                    seconds(
+                            json,
+                            "dates",
+                            change.missed().stream().filter(hasOldZone).filter(WorkUnit::isDated));
+                    seconds(
+                            json,
+                            "times",
+                            change.missed().stream().filter(hasOldZone).filter(unit -> !unit.isDated()));
+                    // Only the day that the edit itself passes over is in the new zone.
+                    change.missed().stream()
+                            .filter(hasOldZone.negate())
+                            .findFirst()
+                            .ifPresent(unit -> {
+                                unit.write(json.name("passed_over").startObject());
+                                json.endObject();
+                            });
                 }
                 case OutcomeEntry.Horizon horizon ->
                     json.text("kind", "horizon").number("through", horizon.through());
@@ -104,7 +124,10 @@ public final class OutcomeJson {
                 .flatMap(name -> in.list(name).stream()
                         .map(second -> Instant.ofEpochSecond(Long.parseLong(second.toString())))
                         .map(at -> WorkUnit.of(at, before.zone(), name.equals("dates"))))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        in.object("passed_over")
+                .flatMap(day -> WorkUnit.read(new JsonFields(day, day.keySet(), "", new Problems())))
+                .ifPresent(missed::add);
         return new ScheduleChange(job, in.time("written").orElseThrow(), before, missed);
     }
 

@@ -105,7 +105,7 @@ public final class WaitRule {
     /** Whether the run would begin or resume a chain run of a root with {@code overlap_scope: chain} that has another one. */
     private static boolean isRootBusy(WaitView view, PendingRun run) {
         return view.awaitedRoot(run)
-                .filter(root -> root.definition().isSet(JobFields.OVERLAP_SCOPE))
+                .filter(root -> root.definition().excludesChainRuns())
                 .filter(root -> hasOpenRun(view, root) || view.hasChainRun(root))
                 .isPresent();
     }

@@ -20,7 +20,6 @@ import io.dkron.core.job.Join;
 import io.dkron.core.job.Need;
 import io.dkron.core.job.RecentGroup;
 import io.dkron.core.job.Timetable;
-import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.queue.JobView;
 import io.dkron.core.queue.QueueSnapshot;
@@ -177,7 +176,7 @@ public record JobFacts(
     @Override
     public boolean expectsNoNode(Job job) {
         JobDefinition definition = job.definition();
-        return WorkerTarget.of(definition).isEmpty()
+        return definition.runsOnNodes()
                 && (!TargetSelector.wantsMoreThan(0, definition.tags())
                         || nodes.apply(definition).values().stream()
                                 .allMatch(node ->

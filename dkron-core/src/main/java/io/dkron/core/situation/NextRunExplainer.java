@@ -5,7 +5,6 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.Timetable;
-import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.schedule.Manual;
 import java.time.Instant;
@@ -82,7 +81,7 @@ public final class NextRunExplainer {
 
     private String proviso(Job job) {
         JobDefinition definition = job.definition();
-        if (WorkerTarget.of(definition).isEmpty()
+        if (definition.runsOnNodes()
                 && facts.nodes().apply(definition).values().stream().allMatch(Optional::isPresent)) {
             return ", but at present no node can take it";
         }

@@ -53,8 +53,12 @@ record OutcomeExplainer(JobFacts facts, TimeFormatter times) {
         return Optional.of(
                 status == JobStatus.SUCCESS || status == JobStatus.CANCELLED
                         ? linked
-                        : linked.withAdvice("Read its output: dkron job logs " + MessageText.argument(job.name())
-                                + last.map(run -> " " + run.group()).orElse("")));
+                        : linked.withAdvice(
+                                job.definition().isHead()
+                                        ? "See its steps: dkron chain grid " + MessageText.argument(job.name())
+                                        : "Read its output: dkron job logs " + MessageText.argument(job.name())
+                                                + last.map(run -> " " + run.group())
+                                                        .orElse("")));
     }
 
     /** With its retries, a run can end long after it began. */

@@ -7,7 +7,6 @@ import io.dkron.core.engine.ChainRunRepository;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.Job;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.job.Lineage;
@@ -86,7 +85,7 @@ public final class StoredWaitView implements WaitView {
     private Optional<Job> scopedAncestor(JobName job) {
         return Lineage.reachable(List.of(job), facts::parents).stream()
                 .flatMap(name -> facts.jobs().apply(name).stream())
-                .filter(root -> root.definition().isSet(JobFields.OVERLAP_SCOPE))
+                .filter(root -> root.definition().excludesChainRuns())
                 .findFirst();
     }
 

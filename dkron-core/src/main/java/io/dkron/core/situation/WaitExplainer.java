@@ -112,7 +112,7 @@ final class WaitExplainer {
                                 state,
                                 "overlap",
                                 head + ": an earlier run"
-                                        + (job.definition().isSet(JobFields.OVERLAP_SCOPE) ? " of the pipeline" : "")
+                                        + (job.definition().excludesChainRuns() ? " of the pipeline" : "")
                                         + " has not ended.")
                         .withAdvice("It starts by itself. To start or cancel it now, see: dkron queue list --job "
                                 + MessageText.argument(job.name()));

@@ -15,6 +15,7 @@ import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings.Reason;
@@ -244,7 +245,12 @@ public final class Bench {
 
     Outcome save(JobDefinition.Builder job) {
         Request request = recordsSaves ? request().from(new Origin("anna", "password", "::1", "")) : request();
-        step(new Event.Save(now, request, job.build(), List.of(), Condition.NONE, false, false));
+        JobDefinition plain = job.build();
+        // Most tests have parents without schedules. JoinSaveTest covers the refusal.
+        JobDefinition saved = plain.parents().size() > 1
+                ? plain.with().set(JobFields.JOIN_NEWEST, true).build()
+                : plain;
+        step(new Event.Save(now, request, saved, List.of(), Condition.NONE, false, false));
         return answer(request);
     }
 

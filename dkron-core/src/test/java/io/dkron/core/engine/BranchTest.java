@@ -185,7 +185,7 @@ class BranchTest extends BranchFixture {
         runs.save("rates", "'parent_job':'extract'");
         runs.save("check", "'parent_job':'extract'");
         runs.save("left", "'needs':[{'job':'check','on':'exit:3'}]");
-        runs.save("right", "'parent_job':'extract'", "'disabled':true");
+        runs.save("right", "'needs':[{'job':'extract','on':'always'}]", "'disabled':true");
         runs.save("join", "'needs':[{'job':'rates'},{'job':'left','optional':true}]");
         runs.save("publish", "'needs':[{'job':'rates'},{'job':'right','optional':true}]");
         passUntil(2, 2);

@@ -89,7 +89,7 @@ class ChangedDayTest extends BranchFixture {
             chains.succeed("left");
         }
         chains.fail(failed, 1);
-        runs.save("join", "'needs':[{'job':'right','optional':true}]");
+        runs.save("join", "'needs':[{'job':'right'}]");
         bench.delete("left", false);
 
         assertOnlyARerunOfExtractRepairs("join");
@@ -483,7 +483,7 @@ class ChangedDayTest extends BranchFixture {
         chains.succeed("extract", Map.of("mode", "all"));
         chains.fail("left", 1);
         chains.fail("publish", 1);
-        runs.save("join", "'needs':[{'job':'right','optional':true}]");
+        runs.save("join", "'needs':[{'job':'right'}]");
         bench.delete("left", false);
 
         pipeline.repair(2, 2);

@@ -89,7 +89,8 @@ final class JobGenerator {
             if (!scenario.has(Option.PERIODS)) { // one set of independent roots keeps a seed cheap
                 add(Bench.every("first", 11));
                 add(Bench.every("second", 29));
-                add(ChainBench.needing(INDEPENDENT_JOIN.value(), "first", "second"));
+                add(ChainBench.needing(INDEPENDENT_JOIN.value(), "first", "second")
+                        .set(JobFields.JOIN_NEWEST, true));
             }
             for (int i = 0; i < (severalBatches ? 16 : 0); i++) {
                 add(ChainBench.needing("fan" + i, scenario.has(Option.PERIODS) ? ROUND_JOIN.value() : "second"));

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A random daily pipeline, and the edits that its author makes. Like a pipeline file, it states its zone on each step. */
 final class ModelPipeline {
@@ -28,6 +29,8 @@ final class ModelPipeline {
         RENAME,
         CONDITION
     }
+
+    private static final String HEAD = "p";
 
     static final List<String> MODES = List.of("full", "delta");
     /** The condition of a step that follows whatever mode its parent gives. */
@@ -46,6 +49,9 @@ final class ModelPipeline {
     /** A first job keeps the days that it began, and they are deleted with it. So such a step stays. */
     private final Set<String> firstSteps = new HashSet<>();
 
+    /** As from a pipeline file. */
+    private final boolean hasHead;
+
     private String zone = "UTC";
 
     ModelPipeline(Random random, RunBench runs, List<String> log) {
@@ -53,6 +59,8 @@ final class ModelPipeline {
         this.runs = runs;
         this.log = log;
         sharesFiles = random.nextInt(5) == 0;
+        hasHead = random.nextBoolean();
+        saveHead();
         save(newStep(Map.of()));
         for (int i = 2 + random.nextInt(4); i > 0; i--) {
             Map<String, String> parents = new TreeMap<>();
@@ -62,7 +70,7 @@ final class ModelPipeline {
             }
             save(newStep(parents));
         }
-        log.add(steps + (sharesFiles ? " sharing files" : ""));
+        log.add(steps + (sharesFiles ? " sharing files" : "") + (hasHead ? " with a head" : ""));
     }
 
     /** Each after its parents. */
@@ -70,8 +78,20 @@ final class ModelPipeline {
         return List.copyOf(Lineage.reachable(steps.keySet(), this::parents));
     }
 
+    /** The job that has the schedule. */
     String first() {
-        return steps().getFirst();
+        return hasHead ? HEAD : steps().getFirst();
+    }
+
+    /** The steps, and the head if there is one. */
+    List<String> jobs() {
+        return Stream.concat(hasHead ? Stream.of(HEAD) : Stream.empty(), steps().stream())
+                .toList();
+    }
+
+    /** The parents of the step, with the head. */
+    Set<String> starters(String step) {
+        return hasHead && parents(step).isEmpty() ? Set.of(HEAD) : parents(step);
     }
 
     Set<String> parents(String step) {
@@ -99,15 +119,16 @@ final class ModelPipeline {
 
     void edit(Edit kind) {
         runs.bench.pass(Duration.ofSeconds(2));
-        String step = any(steps().subList(1, steps.size()));
+        String step = any(steps().subList(hasHead && kind == Edit.RENAME ? 0 : 1, steps.size()));
         switch (kind) {
             case ZONE -> {
                 zone = zone.equals("UTC") ? "America/New_York" : "UTC";
+                saveHead();
                 steps().forEach(this::save);
             }
             case APPEND -> save(newStep(Map.of(any(steps()), ANY)));
             case INSERT -> insertAbove(step);
-            case INSERT_FIRST -> insertAbove(first());
+            case INSERT_FIRST -> insertAbove(steps().getFirst());
             case REMOVE -> {
                 if (steps.size() > 2 && !firstSteps.contains(step)) {
                     replace(step, parents(step).iterator().next());
@@ -147,10 +168,10 @@ final class ModelPipeline {
     }
 
     private String newStep(Map<String, String> parents) {
-        String name = "s" + works.size();
+        String name = HEAD + "-" + works.size();
         steps.put(name, new TreeMap<>(parents));
         works.put(name, name);
-        if (parents.isEmpty()) {
+        if (parents.isEmpty() && !hasHead) {
             firstSteps.add(name);
         }
         return name;
@@ -162,10 +183,28 @@ final class ModelPipeline {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    private void saveHead() {
+        if (hasHead) {
+            runs.save(
+                    HEAD,
+                    sharesFiles ? "'executor':'pipeline'" : "'executor':'pipeline','overlap':'queue'",
+                    shared(),
+                    start());
+        }
+    }
+
+    private String shared() {
+        return "'timezone':'" + zone + "','metadata':{'dkron_pipeline':'" + HEAD + "'}";
+    }
+
+    private String start() {
+        return PipelineBench.daily(2) + (sharesFiles ? ",'overlap':'queue','overlap_scope':'chain'" : "");
+    }
+
     private void save(String step) {
-        List<String> fields = new ArrayList<>(List.of("'timezone':'" + zone + "'"));
+        List<String> fields = new ArrayList<>(List.of(shared()));
         if (parents(step).isEmpty()) {
-            fields.add(PipelineBench.daily(2) + (sharesFiles ? ",'overlap':'queue','overlap_scope':'chain'" : ""));
+            fields.add(hasHead ? "'needs':[{'job':'" + HEAD + "'}]" : start());
         } else {
             fields.add(steps.get(step).entrySet().stream()
                     .map(need -> "{'job':'" + need.getKey() + "'"

@@ -131,7 +131,7 @@ final class PipelineModel {
     }
 
     private RepairPlan plan(int day, Set<String> start) {
-        return product.planDays(pipeline.steps(), day, day, Caller.SYSTEM, start);
+        return product.planDays(pipeline.jobs(), day, day, Caller.SYSTEM, start);
     }
 
     private void repair(int day, Set<String> start) {
@@ -212,7 +212,7 @@ final class PipelineModel {
         bench.pass(Duration.ofSeconds(1));
         List<String> steps = pipeline.steps();
         steps.stream()
-                .filter(step -> pipeline.parents(step).stream().anyMatch(repeated::contains))
+                .filter(step -> pipeline.starters(step).stream().anyMatch(repeated::contains))
                 .forEachOrdered(repeated::add);
         for (RunOrder order : bench.orders) {
             String step = order.job().value();

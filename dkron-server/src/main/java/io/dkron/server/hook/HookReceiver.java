@@ -92,7 +92,8 @@ public final class HookReceiver {
     }
 
     /** @param request with a random id, the deadline and the sender's address; its caller does not count */
-    public CompletionStage<Reply> receive(Request request, JobName name, HookRequest delivery) {
+    public CompletionStage<Reply> receive(Request request, JobName addressed, HookRequest delivery) {
+        JobName name = jobs.startOf(addressed);
         String address = request.origin().map(Origin::address).orElse("");
         Optional<Job> job = jobs.find(name).map(CatalogJob::job);
         Optional<JobHook> hook = job.flatMap(found -> found.definition().get(JobFields.HOOK));

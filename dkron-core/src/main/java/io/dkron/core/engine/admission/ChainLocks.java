@@ -4,7 +4,6 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.PendingRun;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import java.util.HashMap;
 import java.util.List;
@@ -60,7 +59,7 @@ public final class ChainLocks {
     }
 
     private Optional<JobEntry> scoped(JobName root) {
-        return jobs.find(root).filter(entry -> entry.definition().isSet(JobFields.OVERLAP_SCOPE));
+        return jobs.find(root).filter(entry -> entry.definition().excludesChainRuns());
     }
 
     Stream<Chain> holders(JobName root) {

@@ -14,7 +14,6 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Need;
 import java.time.Instant;
@@ -92,7 +91,7 @@ public final class ChainResumer {
         ResumePlan plan = ResumePlan.of(read, from, lookup, caller);
         // With overlap_scope any lost run holds the root, which a resume would release while it waits.
         boolean scoped = jobs.find(read.run().root())
-                .filter(root -> root.definition().isSet(JobFields.OVERLAP_SCOPE))
+                .filter(root -> root.definition().excludesChainRuns())
                 .isPresent();
         return (scoped ? read.steps().stream() : Stream.concat(plan.restart().stream(), plan.reset().stream()))
                 .filter(step -> LateResultHandler.isUnsettled(step, jobs))

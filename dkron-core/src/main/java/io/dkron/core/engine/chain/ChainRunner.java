@@ -129,6 +129,14 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
     }
 
     @Override
+    public boolean isInOpenChainRun(JobName job, long group) {
+        return chains.all().stream()
+                .filter(chain -> chain.run().finishedAt().isEmpty())
+                .flatMap(chain -> chain.step(job).flatMap(ChainStep::run).stream())
+                .anyMatch(run -> run.group() == group);
+    }
+
+    @Override
     public Optional<JobName> observedOpener(Job join) {
         return jobs.find(join.name()).flatMap(joins::observedOpener);
     }
@@ -294,7 +302,8 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
         RunGroup group = outcome.group();
         ParentEnd end = GroupEnds.of(outcome);
         ChainStep step = chain.step(entry.name()).orElseThrow().ended(end, GroupEnds.reason(outcome), now);
-        if (end.state() == StepState.SUCCESS) {
+        // A head ends in the middle of its own admission.
+        if (end.state() == StepState.SUCCESS && !entry.definition().isHead()) {
             chains.put(chain, step);
             follow(new RemainingWork.Follow(entry.name(), step.uid(), group.number(), ""), Optional.of(chain), now);
         } else {
@@ -458,7 +467,7 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
     }
 
     private void judgeFollowers(OpenChainRun chain, ChainStep ended, Instant now) {
-        // A success is here only if it was late, since others judge their followers with the result.
+        // A success is here only if it was late or a head's, since others judge their followers with the result.
         for (ChainStep step : lateResults.unreached(chain, ended)) {
             chains.put(chain, step.become(StepState.WAITING, StepReason.NONE));
             writes.endStep();

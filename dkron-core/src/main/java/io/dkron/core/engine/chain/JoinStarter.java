@@ -6,7 +6,6 @@ import io.dkron.core.chain.PeriodJoin;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.state.Jobs;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import java.util.List;
 import java.util.Optional;
@@ -94,7 +93,7 @@ record JoinStarter(Jobs jobs, PeriodRegistry periods, OpenChainRuns chains, Join
 
     private boolean isScoped(JobName job) {
         return jobs.find(job)
-                .filter(entry -> entry.definition().isSet(JobFields.OVERLAP_SCOPE))
+                .filter(entry -> entry.definition().excludesChainRuns())
                 .isPresent();
     }
 

@@ -20,12 +20,16 @@ import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.job.MissedFirings;
+import io.dkron.core.job.PipelineHead;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.schedule.At;
@@ -120,6 +124,7 @@ public final class Saving {
                         name -> name.equals(definition.name()) ? definition.parents() : jobs.parentsOf(name))
                 .map(c -> new Problem(definition.fieldOf(c.parent()), "makes a cycle: " + c.text()))
                 .or(() -> zoneFault(definition))
+                .or(() -> headFault(definition))
                 .or(() -> sizes.fault(definition, codec))
                 .<Outcome>map(problem -> new Outcome.Invalid(List.of(problem)))
                 .or(() -> jobs.refuse(
@@ -128,6 +133,21 @@ public final class Saving {
                                 || WorkerTarget.of(job)
                                         .filter(target -> caller.mayWork(target.app()))
                                         .isPresent()));
+    }
+
+    /** Such a job would start when the pipeline begins, although its author means when it has ended. */
+    private Optional<Problem> headFault(JobDefinition job) {
+        return job.parents().stream()
+                .filter(parent -> !PipelineHead.isStepOf(job, parent)
+                        && jobs.find(parent)
+                                .filter(entry -> entry.definition().isHead())
+                                .isPresent())
+                .findFirst()
+                .map(
+                        head -> new Problem(
+                                job.fieldOf(head),
+                                head
+                                        + " is a pipeline; name one of its steps, or follow it with after in a pipeline file that you apply together with its file"));
     }
 
     private Optional<Problem> zoneFault(JobDefinition job) {
@@ -169,6 +189,10 @@ public final class Saving {
                 next = findNext
                         ? jobs.nextFiring(edited, lastDue.filter(now::isBefore).orElse(now))
                         : Optional.empty();
+                if (definition.isHead() && next.isPresent()) {
+                    next = DailyEdit.of(jobs, stored.get(), jobs.timetable(edited))
+                            .withoutRepeatedDates(next, at -> jobs.nextFiring(edited, at));
+                }
             }
         }
         return new Job(
@@ -232,8 +256,12 @@ public final class Saving {
         jobs.find(definition.name())
                 .ifPresent(e -> firing.beforeSave(
                         e, definition, retimed(e.definition(), definition) && !leavesDueRuns(e, definition, now), now));
-        jobs.find(definition.name())
-                .ifPresent(e -> new ScheduleChangeRecorder(jobs, writes).beforeEdit(e, definition, now));
+        Optional<WorkUnit> passedOver = jobs.find(definition.name()).flatMap(e -> passedOver(e, definition, now));
+        jobs.find(definition.name()).ifPresent(e -> {
+            new ScheduleChangeRecorder(jobs, writes).beforeEdit(e, definition, passedOver, now);
+            passedOver.ifPresent(day -> miss(e, day.at()));
+            new HistoryMover(jobs, writes).beforeEdit(e, definition, now);
+        });
         Job merged = merged(definition, true, now);
         Optional<JobEntry> stored = jobs.find(definition.name());
         recorder.changes(stored.map(JobEntry::job), Optional.of(merged));
@@ -252,6 +280,24 @@ public final class Saving {
             cancelWaiting(stored.get(), now);
         }
         return stored.get();
+    }
+
+    private Optional<WorkUnit> passedOver(JobEntry entry, JobDefinition saved, Instant now) {
+        boolean hasNewTime = saved.isHead()
+                && !(entry.definition().schedule().equals(saved.schedule())
+                        && entry.definition().timezone().equals(saved.timezone()));
+        return hasNewTime && !saved.hasParents() && !jobs.quarantine().contains(entry.name())
+                ? DailyEdit.of(jobs, entry, jobs.timetable(withNewTimes(entry, saved, now)))
+                        .passedOver(now)
+                        .filter(day -> saved.isActiveAt(day.at()))
+                : Optional.empty();
+    }
+
+    private static void miss(JobEntry entry, Instant at) {
+        entry.missed(new Timetable.Span(1, at, at), MissedFirings.Reason.MISFIRE, Optional.empty());
+        entry.set(entry.state()
+                .with()
+                .lastDue(entry.state().lastDue().filter(at::isBefore).or(() -> Optional.of(at))));
     }
 
     private void cancelWaiting(JobEntry entry, Instant now) {

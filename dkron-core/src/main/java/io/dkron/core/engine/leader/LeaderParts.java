@@ -57,6 +57,7 @@ import io.dkron.core.engine.request.ServerSaveRule;
 import io.dkron.core.engine.request.SuspensionRequests;
 import io.dkron.core.engine.run.BlockedWorkRule;
 import io.dkron.core.engine.run.ChainTimeoutEnforcer;
+import io.dkron.core.engine.run.HeadStatusRecorder;
 import io.dkron.core.engine.run.KubernetesJobRecorder;
 import io.dkron.core.engine.run.MissRecorder;
 import io.dkron.core.engine.run.OutcomeMaintenanceWriter;
@@ -109,6 +110,7 @@ final class LeaderParts {
     final OutcomeRecorder outcomes;
     final OutcomeMaintenanceWriter outcomeMaintenance;
     final ChainRunner chains;
+    final HeadStatusRecorder heads;
     final PeriodRegistry periods;
     final BackfillRunner backfills;
     final BackfillInstantRemover duplicates;
@@ -190,6 +192,7 @@ final class LeaderParts {
         outcomes = new OutcomeRecorder(takeover, jobs, commits, runs.numbers(), outcomeMaintenance);
         chains = new ChainRunner(takeover, jobs, commits, sizes, admission, lifecycle, periods, backfills, outcomes);
         jobs.connect(chains);
+        heads = new HeadStatusRecorder(jobs, commits, runs);
         duplicates = new BackfillInstantRemover(registry, jobs, admission, chains::beingRepaired);
 
         tasks = new TaskCoordinator(
@@ -346,6 +349,7 @@ final class LeaderParts {
                         tasks.listener(),
                         chainTimeouts,
                         chains,
+                        heads,
                         misses,
                         removal));
     }
@@ -354,7 +358,7 @@ final class LeaderParts {
         memory.load(takeover.requests());
         for (Stored<Job> stored : takeover.jobs()) {
             commits.known(stored.value().name(), stored.version());
-            jobs.add(stored.value(), KeptExecutions.unknown());
+            heads.load(jobs.add(stored.value(), KeptExecutions.unknown()));
             retention.jobChanged(stored.value().name());
         }
         takeover.broken().forEach(commits::known); // a job saved under this name replaces the record

@@ -74,6 +74,7 @@ final class Leadership {
                                 parts.firing,
                                 parts.chains.joinHolds(),
                                 parts.chains,
+                                parts.heads,
                                 parts.backfills, // after all fresh runs
                                 parts.workers.refills(),
                                 parts.tasks,

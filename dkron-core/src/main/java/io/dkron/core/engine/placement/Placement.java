@@ -123,7 +123,9 @@ public final class Placement {
         if (method.isPresent()) {
             return mayBeServed(method.get());
         }
-        return TargetSelector.wantsMoreThan(0, job.tags()) && !available(job).isEmpty();
+        return job.isHead()
+                || (TargetSelector.wantsMoreThan(0, job.tags())
+                        && !available(job).isEmpty());
     }
 
     /** After an election that is assumed, until the workers had time to register again. */

@@ -19,6 +19,8 @@ import io.dkron.core.history.Change;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.job.PipelineHead;
+import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Validated;
 import java.time.Instant;
 import java.util.List;
@@ -63,6 +65,9 @@ public final class BackfillRequests {
             return new Outcome.JobNotFound(event.job());
         }
         JobEntry entry = found.get();
+        if (!event.wanted().chain() && entry.definition().isHead()) {
+            return new Outcome.Invalid(List.of(new Problem("chain", PipelineHead.NOT_ALONE)));
+        }
         String id = Backfill.idOf(entry.state().uid() + " " + event.request().id());
         Optional<Backfill> repeated = registry.find(id).filter(known -> !event.dryRun());
         if (repeated.isPresent()) {

@@ -2,6 +2,7 @@ package io.dkron.core.engine.request;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
+import io.dkron.core.chain.JoinSaveRule;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
@@ -80,6 +81,7 @@ public final class JobRequests {
             // First, because its remedy replaces the token, which undoes the remedy for a secret.
             servers.problem(command.definition(), caller).ifPresent(problems::add);
             problems.addAll(records.problems(command.definition(), caller));
+            problems.addAll(new JoinSaveRule(jobs.graph()).problems(command.definition()));
             return problems.isEmpty()
                     ? save(command, servers.confined(command.definition(), caller))
                     : new Outcome.Invalid(problems);

@@ -20,6 +20,8 @@ import io.dkron.core.execution.Trigger;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.ParameterValues;
+import io.dkron.core.job.PipelineHead;
+import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.queue.DropReason;
 import java.util.List;
@@ -80,6 +82,9 @@ public final class RunRequests {
         }
         if (jobs.quarantine().contains(event.job())) {
             return new Outcome.Quarantined(event.job());
+        }
+        if (event.input().alone() && entry.get().definition().isHead()) {
+            return new Outcome.Invalid(List.of(new Problem("alone", PipelineHead.NOT_ALONE)));
         }
         Validated<SortedMap<String, String>> params =
                 ParameterValues.resolve(entry.get().definition(), event.input().params());

@@ -10,7 +10,6 @@ import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.engine.NodeFilter;
 import io.dkron.core.engine.state.Members;
 import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
@@ -63,9 +62,7 @@ public record ServerSaveRule(Members members, AccessRequests accounts) {
     private static boolean applies(JobDefinition job, Caller caller) {
         List<Grant> grants = caller.grantsToSave(job);
         // Without a grant, the caller only validates the job for somebody else to save.
-        return !grants.isEmpty()
-                && grants.stream().noneMatch(Grant::allowsServers)
-                && WorkerTarget.of(job).isEmpty();
+        return !grants.isEmpty() && grants.stream().noneMatch(Grant::allowsServers) && job.runsOnNodes();
     }
 
     private static boolean asksForServers(JobDefinition job) {

@@ -28,7 +28,8 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
     void started(JobEntry entry, RunGroup group, Instant now) {
         Trigger trigger = triggerOf(group);
         VariantRule variants = new VariantRule(jobs);
-        if (trigger == Trigger.SCHEDULE || trigger == Trigger.DEPENDENT) {
+        if ((trigger == Trigger.SCHEDULE || trigger == Trigger.DEPENDENT)
+                && !entry.definition().isHead()) {
             entry.set(entry.state()
                     .with()
                     .tally(entry.state().tally().sums().add(Count.FIRED, 1).tally()));
@@ -76,7 +77,8 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
             boolean variant = variants.isVariant(run.entry(), triggerOf(run.group()), input)
                     || variants.hasJoinedVariant(run.entry(), input);
             watch.settled(run.entry(), run.group(), variant, now);
-            if (run.entry().countsInTotals(run.group())) {
+            if (run.entry().countsInTotals(run.group())
+                    && !run.entry().definition().isHead()) {
                 count(run.entry(), run.group(), now);
             }
             if (run.group().runClass().advancesJob()
@@ -138,7 +140,7 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
     }
 
     /** A firing that is due already keeps its place: it needs a verdict (protocol P18). */
-    private void follow(JobEntry entry, Instant now) {
+    void follow(JobEntry entry, Instant now) {
         if (entry.timetable().followsRuns()
                 && entry.state().next().map(now::isBefore).orElse(true)) {
             entry.set(entry.state()

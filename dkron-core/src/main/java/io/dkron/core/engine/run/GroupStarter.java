@@ -110,10 +110,12 @@ public final class GroupStarter {
                 run.startedBy(),
                 input(entry, run, number, now),
                 now,
-                plan(entry.definition(), targets, forced));
+                entry.definition().isHead() ? List.of(onLeader()) : plan(entry.definition(), targets, forced));
         RemainingWork.Start manifest = results.lifecycle().starting(entry, planned);
         List<Execution> executions = manifest.executions();
-        if (targets.isEmpty()) {
+        if (entry.definition().isHead()) {
+            beginChainRun(entry, group, manifest);
+        } else if (targets.isEmpty()) {
             none(
                     entry,
                     group,
@@ -215,17 +217,43 @@ public final class GroupStarter {
 
     /** Records a group that cannot run as one failed execution on this node, with the reason. */
     private void none(JobEntry entry, RunGroup group, RemainingWork.Start manifest, Reason reason, String message) {
-        Execution none = manifest.execution(
-                new RemainingWork.Start.Target(context.settings().node(), ""));
-        entry.add(none);
-        writes.put(none);
-        started(entry, group, manifest.at());
+        Execution none = startOnLeader(entry, group, manifest);
         results.finish(
                 entry,
                 none.ended(ExecutionState.FAILED, none.startedAt(), manifest.at(), Outputs.reason(message))
                         .because(reason),
                 false,
                 manifest.at());
+    }
+
+    private void beginChainRun(JobEntry head, RunGroup group, RemainingWork.Start manifest) {
+        String chain = manifest.input().chain();
+        if (chain.isEmpty()) {
+            none(head, group, manifest, Reason.NOT_STARTED, "the pipeline has no steps");
+            return;
+        }
+        Execution run = startOnLeader(head, group, manifest);
+        results.finish(
+                head,
+                run.ended(
+                        ExecutionState.SUCCESS,
+                        run.startedAt(),
+                        manifest.at(),
+                        Outputs.reason("began the chain run " + chain)),
+                false,
+                manifest.at());
+    }
+
+    private Execution startOnLeader(JobEntry entry, RunGroup group, RemainingWork.Start manifest) {
+        Execution execution = manifest.execution(onLeader());
+        entry.add(execution);
+        writes.put(execution);
+        started(entry, group, manifest.at());
+        return execution;
+    }
+
+    private RemainingWork.Start.Target onLeader() {
+        return new RemainingWork.Start.Target(context.settings().node(), "");
     }
 
     private void started(JobEntry entry, RunGroup group, Instant now) {

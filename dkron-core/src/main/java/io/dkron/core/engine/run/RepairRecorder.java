@@ -14,7 +14,6 @@ import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.RecentGroup;
-import io.dkron.core.job.Timetable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -62,8 +61,9 @@ public record RepairRecorder(Jobs jobs, Writes writes) implements RunListener {
 
     private void makeUp(JobEntry entry, RunGroup group) {
         Set<Instant> served = served(entry, group);
-        served.forEach(at -> entry.set(
-                entry.state().with().missed(MissedRecords.makeUp(entry.state().missed(), at, timetableAt(entry, at)))));
+        served.forEach(at -> entry.set(entry.state()
+                .with()
+                .missed(MissedRecords.makeUp(entry.state().missed(), at, jobs.timetableAt(entry, at)))));
         JobState state = entry.state();
         // Otherwise job lists would still show it as missed, since it has misses and no result.
         if (!served.isEmpty()
@@ -72,13 +72,6 @@ public record RepairRecorder(Jobs jobs, Writes writes) implements RunListener {
                 && JobHealth.lastMiss(state).isEmpty()) {
             showSuccess(entry, group);
         }
-    }
-
-    private Timetable timetableAt(JobEntry entry, Instant at) {
-        return jobs.graph()
-                .asOf(List.of(entry.job()), at)
-                .map(then -> then.timetables().apply(entry.job()))
-                .orElseGet(entry::timetable);
     }
 
     /** The times under which a miss of the run's instant can be recorded. */
@@ -122,11 +115,10 @@ public record RepairRecorder(Jobs jobs, Writes writes) implements RunListener {
     }
 
     private static void showSuccess(JobEntry entry, RunGroup group) {
+        JobStatus status = HeadStatusRecorder.statusOf(entry, group);
         entry.set(entry.state()
                 .with()
-                .status(JobStatus.SUCCESS)
-                .addRecent(
-                        new RecentGroup(group.number(), group.at(), JobStatus.SUCCESS, group.took()),
-                        JobState.MAX_RECENT));
+                .status(status)
+                .addRecent(new RecentGroup(group.number(), group.at(), status, group.took()), JobState.MAX_RECENT));
     }
 }

@@ -171,7 +171,8 @@ public final class Results implements ExecutionFinisher {
         if (sequel.stop()) {
             superseded.add(ended);
         }
-        if (entry.countsInTotals(group)) {
+        boolean isChainRunDue = HeadStatusRecorder.awaitsChainRun(entry, group);
+        if (entry.countsInTotals(group) && !isChainRunDue) {
             count(entry, wasLost, ended, entry.affectsHealth(group));
         }
         LastAttempt last = LastAttempt.withoutSequel(ended);
@@ -186,7 +187,8 @@ public final class Results implements ExecutionFinisher {
         } else if (inTime && sequel.mayRetry() && retries.wanted(entry, ended)) {
             retries.retry(entry, ended, now);
             jobs.lookNow(entry); // it may wait for a missing node
-        } else if (!neverStarted || !ended.isLeftOut() || group.ended()) { // not one message for each node left out
+        } else if (!isChainRunDue && (!neverStarted || !ended.isLeftOut() || group.ended())) {
+            // not one message for each node left out
             notifications.ended(entry, group, ended, wasLost, now);
         }
         waves.review(entry, ended);
@@ -224,7 +226,7 @@ public final class Results implements ExecutionFinisher {
     }
 
     private void settle(JobEntry entry, RunGroup group, LastAttempt last, Instant now) {
-        JobStatus status = group.status();
+        JobStatus status = HeadStatusRecorder.statusOf(entry, group);
         boolean ended = group.ended();
         if (group.settled()) {
             entry.close(group.number());

@@ -31,21 +31,21 @@ public record ScheduleChangeRecorder(Jobs jobs, Writes writes) {
     /** Of a job's edits. Periods and rounds before those are joined by today's schedule. */
     private static final int MAX_FORMER_SCHEDULES = 10;
 
-    /** Call it while the job still has its old definition, and write the job afterwards. */
-    public void beforeEdit(JobEntry entry, JobDefinition saved, Instant now) {
+    /** Call it while the job still has its old definition, and write the job afterwards. @param passedOver the day that the edit itself misses */
+    public void beforeEdit(JobEntry entry, JobDefinition saved, Optional<WorkUnit> passedOver, Instant now) {
         JobDefinition old = entry.definition();
         if (!old.schedule().equals(saved.schedule())
                 || !old.timezone().equals(saved.timezone())
                 || !old.days().equals(saved.days())
                 || !old.startsAt().equals(saved.startsAt())
                 || !old.expiresAt().equals(saved.expiresAt())) {
-            record(entry, now);
+            record(entry, entry, passedOver, now);
         }
         if ((!old.schedule().equals(saved.schedule()) || !old.timezone().equals(saved.timezone()))
                 && !old.hasParents()
                 && entry.state().lastDue().isPresent()
                 && !jobs.quarantine().contains(entry.name())
-                && isAboveJoinOfInstants(entry)) {
+                && (old.isHead() || isAboveJoinOfInstants(entry))) {
             List<FormerSchedule> former = new ArrayList<>(entry.state().formerSchedules());
             former.add(FormerSchedule.of(entry.job(), now));
             entry.set(entry.state()
@@ -70,6 +70,11 @@ public record ScheduleChangeRecorder(Jobs jobs, Writes writes) {
 
     /** Call it while the job's timetable is still the old one. */
     public void record(JobEntry entry, Instant now) {
+        record(entry, entry, Optional.empty(), now);
+    }
+
+    /** @param keeper the job that has the schedule from now on */
+    public void record(JobEntry entry, JobEntry keeper, Optional<WorkUnit> passedOver, Instant now) {
         if (entry.definition().hasParents()
                 || (entry.state().lastDue().isEmpty() && entry.state().lastNumber() == 0)
                 || jobs.quarantine().contains(entry.name())) {
@@ -80,7 +85,7 @@ public record ScheduleChangeRecorder(Jobs jobs, Writes writes) {
         ZoneId zone = entry.timetable().zone();
         List<MissedFirings> newestFirst = new ArrayList<>(entry.state().missed());
         Collections.reverse(newestFirst);
-        List<WorkUnit> missed = new ArrayList<>();
+        List<WorkUnit> missed = new ArrayList<>(passedOver.stream().toList());
         for (MissedFirings miss : newestFirst) {
             if (miss.isScheduled() && miss.worksFor().isEmpty() && !miss.madeUp()) {
                 Stream.iterate(
@@ -95,7 +100,7 @@ public record ScheduleChangeRecorder(Jobs jobs, Writes writes) {
         }
         boolean daily =
                 graph.next(job, now).filter(at -> graph.isOnlyOfDay(job, at)).isPresent();
-        ScheduleChange change = new ScheduleChange(entry.name(), now, WorkUnit.of(now, zone, daily), missed);
-        writes.put(StoredKinds.OUTCOMES, OutcomeEntry.prefixOf(entry.state().uid()) + change.key(), change);
+        ScheduleChange change = new ScheduleChange(keeper.name(), now, WorkUnit.of(now, zone, daily), missed);
+        writes.put(StoredKinds.OUTCOMES, OutcomeEntry.prefixOf(keeper.state().uid()) + change.key(), change);
     }
 }

@@ -241,6 +241,13 @@ public final class Jobs {
         return timetables.apply(job);
     }
 
+    /** By the schedule and zone of that time, as far as they are kept. */
+    public Timetable timetableAt(JobEntry entry, Instant at) {
+        return graph().asOf(List.of(entry.job()), at)
+                .map(then -> then.timetables().apply(entry.job()))
+                .orElseGet(entry::timetable);
+    }
+
     /** The first firing after {@code after} of a job that need not be stored; empty where it has none. */
     public Optional<Instant> nextFiring(Job job, Instant after) {
         JobDefinition definition = job.definition();

@@ -24,4 +24,7 @@ public interface OpenChainLookup {
 
     /** Whether the job's period or round that began at this time is the one of this unit, also after an edit of the zone. */
     boolean isPeriodOf(JobEntry join, Instant from, WorkUnit unit);
+
+    /** Whether this run of the job is a step of a chain run that has not ended. */
+    boolean isInOpenChainRun(JobName job, long group);
 }

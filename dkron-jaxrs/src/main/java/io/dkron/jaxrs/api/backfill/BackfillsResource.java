@@ -82,14 +82,14 @@ public class BackfillsResource {
         Parameters in = new Parameters(call.query());
         Parameters.Rows rows = in.rows();
         in.check();
-        return renderer.page(call, backfills.of(job(job)), rows);
+        return renderer.page(call, backfills.of(job(jobs.startOf(new JobName(job)))), rows);
     }
 
     @GET
     @Path("{id}")
     @Needs(Role.READ)
     public Response get(@Context HttpServletRequest http, @PathParam("job") String job, @PathParam("id") String id) {
-        return renderer.single(Call.of(http), backfills.find(job(job), id).orElseThrow(() -> notFound(job)));
+        return renderer.single(Call.of(http), backfills.find(owner(job, id), id).orElseThrow(() -> notFound(job)));
     }
 
     @GET
@@ -97,7 +97,7 @@ public class BackfillsResource {
     @Needs(Role.READ)
     public Response instants(
             @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("id") String id) {
-        Job found = job(job);
+        Job found = owner(job, id);
         Backfill backfill = backfills.find(found, id).orElseThrow(() -> notFound(job));
         BackfillInstantsView view = new BackfillInstantsView(
                 backfill,
@@ -119,12 +119,13 @@ public class BackfillsResource {
     public CompletionStage<Response> start(
             @Context HttpServletRequest http, @PathParam("job") String job, InputStream body) {
         Call call = Call.of(http);
+        JobName name = jobs.startOf(new JobName(job));
         Map<String, Object> fields = new LinkedHashMap<>(Json.object(Json.readSent(Bodies.read(body, MAX_BODY))));
         // Like any other run of the job, it starts the followers unless the caller says otherwise.
         if (fields.getOrDefault("chain", Json.NULL) == Json.NULL) {
             fields.put(
                     "chain",
-                    jobs.find(new JobName(job))
+                    jobs.find(name)
                             .filter(found -> !found.dependents().isEmpty())
                             .isPresent());
         }
@@ -137,11 +138,11 @@ public class BackfillsResource {
                 backfills
                         .start(
                                 Headers.request(call),
-                                new JobName(job),
+                                name,
                                 wanted.orThrow(),
                                 call.query().flag("dry_run"))
-                        .thenApply(outcome ->
-                                started(call, new JobName(job), wanted.orThrow().chain(), outcome)));
+                        .thenApply(
+                                outcome -> started(call, name, wanted.orThrow().chain(), outcome)));
     }
 
     /** Starts the rest of a stopped backfill as a new one. */
@@ -157,7 +158,7 @@ public class BackfillsResource {
             InputStream body) {
         Call call = Call.of(http);
         refuseFields(Bodies.read(body, MAX_BODY));
-        Backfill stopped = backfills.find(job(job), id).orElseThrow(() -> notFound(job));
+        Backfill stopped = backfills.find(owner(job, id), id).orElseThrow(() -> notFound(job));
         BackfillRequest rest = backfills
                 .remainder(stopped)
                 .orElseThrow(() -> ApiProblem.of(
@@ -224,7 +225,7 @@ public class BackfillsResource {
         Call call = Call.of(http);
         return Failures.answered(
                 call,
-                backfills.stop(Headers.repeatable(call), new JobName(job), id).thenApply(outcome -> {
+                backfills.stop(Headers.repeatable(call), ownerName(job, id), id).thenApply(outcome -> {
                     if (outcome instanceof Outcome.ExecutionNotFound) {
                         throw notFound(job);
                     }
@@ -234,9 +235,20 @@ public class BackfillsResource {
                 }));
     }
 
-    private Job job(String name) {
-        return jobs.find(new JobName(name))
-                .orElseThrow(() -> ApiProblem.jobNotFound(name))
+    private Job owner(String job, String id) {
+        return job(ownerName(job, id));
+    }
+
+    /** A first step can have backfills from before its pipeline had a head. */
+    private JobName ownerName(String job, String id) {
+        JobName named = new JobName(job);
+        JobName start = jobs.startOf(named);
+        return start.equals(named) || backfills.find(job(named), id).isPresent() ? named : start;
+    }
+
+    private Job job(JobName name) {
+        return jobs.find(name)
+                .orElseThrow(() -> ApiProblem.jobNotFound(name.value()))
                 .job();
     }
 

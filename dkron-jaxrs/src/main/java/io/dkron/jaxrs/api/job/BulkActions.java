@@ -29,11 +29,13 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /** Performs one action on many jobs. It can succeed for some and fail for others. */
 @ApplicationScoped
@@ -81,7 +83,12 @@ public class BulkActions {
         if (!problems.isEmpty()) {
             throw new InvalidInputException(problems.list());
         }
-        return all(names, uids, actions.get(word), request).thenApply(results -> answer(call, results));
+        UnaryOperator<JobName> targetOf = switch (word) {
+            case "run" -> jobs::startOf;
+            case "enable", "disable" -> jobs::switchOf;
+            default -> UnaryOperator.identity();
+        };
+        return all(names, uids, targetOf, actions.get(word), request).thenApply(results -> answer(call, results));
     }
 
     private Map<String, Action> actions(Call call) {
@@ -111,15 +118,26 @@ public class BulkActions {
     }
 
     private static CompletionStage<List<Result>> all(
-            List<JobName> names, Map<String, String> uids, Action action, Request request) {
+            List<JobName> names,
+            Map<String, String> uids,
+            UnaryOperator<JobName> targetOf,
+            Action action,
+            Request request) {
         List<CompletableFuture<Result>> running = new ArrayList<>();
         Instant until =
                 request.lateOnArrival() ? request.until() : request.until().plus(EACH.multipliedBy(names.size()));
+        Map<JobName, CompletableFuture<Outcome>> byTarget = new HashMap<>();
         for (JobName name : names) {
             Request own = request.part(request.id() + "/" + running.size(), until);
-            running.add(action.on(name, own, Condition.NONE.withUid(Optional.ofNullable(uids.get(name.value()))))
-                    .thenApply(outcome -> new Result(name, outcome))
-                    .toCompletableFuture());
+            // A pipeline must not run twice because its first step is selected too.
+            running.add(byTarget.computeIfAbsent(
+                            targetOf.apply(name),
+                            target -> action.on(
+                                            target,
+                                            own,
+                                            Condition.NONE.withUid(Optional.ofNullable(uids.get(target.value()))))
+                                    .toCompletableFuture())
+                    .thenApply(outcome -> new Result(name, outcome)));
         }
         return CompletableFuture.allOf(running.toArray(new CompletableFuture<?>[0]))
                 .thenApply(done -> running.stream().map(CompletableFuture::join).toList());

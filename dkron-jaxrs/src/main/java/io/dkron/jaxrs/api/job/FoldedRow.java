@@ -1,6 +1,7 @@
 package io.dkron.jaxrs.api.job;
 
 import io.dkron.core.job.Job;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.situation.SituationState;
 import io.dkron.server.service.model.CatalogJob;
@@ -15,7 +16,6 @@ import java.util.function.Function;
  * @param members at least one, each after its parents
  */
 record FoldedRow(List<CatalogJob> members) {
-    private static final String NAME_KEY = "dkron_pipeline";
 
     /** The worst comes last, and causes rank above their effects. The states that are not listed rank below success. */
     private static final List<SituationState> SEVERITY = List.of(
@@ -61,7 +61,7 @@ record FoldedRow(List<CatalogJob> members) {
                         "name",
                         first.definition()
                                 .metadata()
-                                .getOrDefault(NAME_KEY, first.name().value()))
+                                .getOrDefault(PipelineHead.KEY, first.name().value()))
                 .number("jobs", members.size())
                 .text("state", worst.getValue().text())
                 .text("worst_job", worst.getKey())

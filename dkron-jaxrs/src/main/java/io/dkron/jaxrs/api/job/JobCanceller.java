@@ -11,6 +11,7 @@ import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemAnswers;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.execution.ExecutionService;
+import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.pipeline.BackfillService;
 import io.dkron.server.service.queue.QueueService;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -28,6 +29,9 @@ public class JobCanceller {
 
     @Inject
     private QueueService queue;
+
+    @Inject
+    private JobService jobs;
 
     @Inject
     private BackfillService backfills;
@@ -60,6 +64,14 @@ public class JobCanceller {
                     ProblemType.NOT_RUNNING,
                     "Job " + job + " has no execution to cancel, only " + remaining(queued, running)
                             + ", use cancel?queued."));
+        } else if (outcome instanceof Outcome.NotRunning
+                && jobs.find(job)
+                        .filter(found -> found.job().definition().isHead())
+                        .isPresent()) {
+            return ProblemAnswers.of(
+                    call,
+                    ProblemType.NOT_RUNNING,
+                    job + " is a pipeline, whose steps run in a chain run. Cancel that: dkron chain cancel ID");
         } else {
             return OutcomeMapper.of(call, outcome);
         }

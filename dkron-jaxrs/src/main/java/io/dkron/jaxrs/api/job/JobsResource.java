@@ -1,6 +1,7 @@
 package io.dkron.jaxrs.api.job;
 
 import io.dkron.core.access.Role;
+import io.dkron.core.cluster.StoreFormat;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Condition;
@@ -242,7 +243,7 @@ public class JobsResource {
     public CompletionStage<Response> toggle(@Context HttpServletRequest http, @PathParam("job") String job) {
         Call call = Call.of(http);
         Request request = Headers.request(call);
-        JobName name = new JobName(job);
+        JobName name = jobs.switchOf(new JobName(job));
         return Failures.answered(
                 call,
                 condition(call, name)
@@ -331,6 +332,12 @@ public class JobsResource {
         pathName.ifPresent(name -> requireName(name, parsed));
         Request request = Headers.request(call);
         JobDefinition job = parsed.definition();
+        if (job.isHead()
+                && cluster.format().version() < StoreFormat.VERSION) { // an older leader would send it to a node
+            throw ApiProblem.fields(
+                    ProblemType.VALIDATION,
+                    List.of(new Problem("executor", "a pipeline can be saved once all servers are upgraded")));
+        }
         Saving saving = new Saving(201, true, pipelines.beforeSave(call, job.name()));
         return Failures.answered(
                 call,

@@ -63,12 +63,13 @@ public class ManualRuns {
      * @param spelling what follows the job's name in the path of the request
      */
     CompletionStage<Response> run(Call call, String job, InputStream body, String spelling) {
-        JobName name = new JobName(job);
+        JobName named = new JobName(job);
         Headers.Wait wait = Headers.wait(call, settings.duration(Setting.RUN_WAIT));
         RunBody sent = RunBody.read(
                 Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY)),
-                name,
-                jobs.find(name).map(found -> found.job().definition()));
+                named,
+                jobs.find(named).map(found -> found.job().definition()));
+        JobName name = sent.input().alone() ? named : jobs.startOf(named);
         missingInputs(call, name).ifPresent(problem -> {
             throw RunBody.invalid(List.of(problem));
         });
@@ -77,7 +78,7 @@ public class ManualRuns {
         boolean evenDisabled = call.v1();
         boolean inTurn = call.query().flag("queue");
         boolean force = isForced(call.query());
-        Condition sameJob = Condition.NONE.withUid(call.header(Headers.JOB_UID));
+        Condition sameJob = Condition.NONE.withUid(call.header(Headers.JOB_UID).filter(any -> name.equals(named)));
         return Failures.answered(
                 call,
                 runs.run(
@@ -100,7 +101,8 @@ public class ManualRuns {
     Optional<Problem> missingInputs(Call call, JobName name) {
         boolean hasInputs = jobs.find(name).stream()
                 .map(found -> found.job().definition())
-                .filter(job -> job.hasParents() && call.caller().may(Role.RUN, job))
+                .filter(job ->
+                        job.hasParents() && !job.isHead() && call.caller().may(Role.RUN, job))
                 .flatMap(job -> job.parents().stream())
                 .flatMap(parent -> executions.list(parent).orElse(List.of()).stream())
                 .anyMatch(run -> !run.result().isEmpty());

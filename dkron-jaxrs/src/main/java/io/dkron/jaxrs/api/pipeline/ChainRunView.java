@@ -248,6 +248,11 @@ final class ChainRunView {
         }
         if (waits.lost(run, step).isPresent()) {
             json.text("reason", StepReason.LOST);
+        } else if (state == StepState.SUCCESS
+                && jobs.apply(step.job())
+                        .filter(found -> found.job().definition().isHead())
+                        .isPresent()) {
+            json.text("reason", VerdictJson.STARTED);
         } else if (!reason.code().isEmpty()) {
             json.text("reason", reason.code());
         }

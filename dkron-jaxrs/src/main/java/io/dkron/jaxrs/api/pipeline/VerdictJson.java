@@ -6,12 +6,16 @@ import io.dkron.core.outcome.OutcomeRecord;
 import io.dkron.core.time.Rfc3339;
 import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
+import io.dkron.core.verdict.VerdictState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** The form of verdicts in the API. It names no other job, so it shows nothing that a reader of this one may not see. */
 final class VerdictJson {
+    /** The success of a head says only that the chain run has begun. */
+    static final String STARTED = "started";
+
     private VerdictJson() {}
 
     static Map<String, Object> of(Verdict verdict) {
@@ -35,6 +39,15 @@ final class VerdictJson {
     }
 
     static List<Map<String, Object>> of(VerdictReader verdicts, Job job, List<WorkUnit> units) {
-        return units.stream().map(unit -> of(verdicts.of(job, unit))).toList();
+        return units.stream()
+                .map(unit -> verdicts.of(job, unit))
+                .map(verdict -> {
+                    Map<String, Object> json = of(verdict);
+                    if (job.definition().isHead() && verdict.state() == VerdictState.SUCCESS) {
+                        json.put("reason", STARTED);
+                    }
+                    return json;
+                })
+                .toList();
     }
 }

@@ -18,6 +18,7 @@ import io.dkron.core.json.JsonOut;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.store.StoreException;
+import io.dkron.core.time.Nanos;
 import io.dkron.core.warning.ResourceWarning;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
@@ -276,7 +277,9 @@ public class OverviewResource {
 
     private static void results(JsonOut json, ResultsOverTime.Range range, List<Job> all) {
         ResultsOverTime results = new ResultsOverTime(range, Instant.now());
-        all.forEach(job -> job.state().lastGroups().forEach(results::add));
+        all.stream()
+                .filter(job -> !job.definition().isHead())
+                .forEach(job -> job.state().lastGroups().forEach(results::add));
         results.write(json);
     }
 
@@ -285,6 +288,10 @@ public class OverviewResource {
     private void broken(JsonOut json, List<Job> all, int most, SituationRenderer explained) {
         List<BrokenJob> broken = all.stream()
                 .flatMap(job -> BrokenJob.of(job).stream())
+                .filter(each -> each.job().state().tasks().failedSince().isPresent()
+                        || each.last()
+                                .filter(run -> isDismissed(each.job(), Nanos.instant(run.group())))
+                                .isEmpty())
                 .sorted(BrokenJob.NEWEST_FIRST)
                 .toList();
         List<BrokenJob> shown = broken.subList(0, Math.min(most, broken.size()));
@@ -341,10 +348,18 @@ public class OverviewResource {
                 .max(Comparator.comparing(Execution::id));
     }
 
-    private static void missed(JsonOut json, List<Job> all, int most, SituationRenderer explained) {
+    private boolean isDismissed(Job job, Instant time) {
+        return Optional.ofNullable(
+                        records.all(StoredKinds.DISMISSALS).get(job.name().value()))
+                .filter(dismissal -> dismissal.covers(time))
+                .isPresent();
+    }
+
+    private void missed(JsonOut json, List<Job> all, int most, SituationRenderer explained) {
         Instant now = Instant.now();
         List<MissedJob> missed = all.stream()
                 .flatMap(job -> MissedJob.of(job, now).stream())
+                .filter(each -> !isDismissed(each.job(), each.miss().last()))
                 .sorted(MissedJob.MOST_URGENT_FIRST)
                 .toList();
         json.startObject().number("total", missed.size()).name("jobs").startArray();

@@ -7,7 +7,6 @@ import io.dkron.core.engine.NodeFilter;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.KubernetesConfig;
-import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Problems;
 import java.util.EnumSet;
@@ -27,7 +26,7 @@ public record ClusterWarnings(List<Member> members, String region, boolean sends
 
     List<Problem> of(JobDefinition job) {
         Problems warnings = new Problems();
-        if (WorkerTarget.of(job).isEmpty()) {
+        if (job.runsOnNodes()) {
             warnings.addAll(noNode(job).stream().toList());
         }
         warnings.unless(

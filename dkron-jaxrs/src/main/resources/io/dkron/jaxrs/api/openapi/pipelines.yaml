@@ -379,7 +379,7 @@ components:
         day: {type: string, description: the date that its runs get}
         unit: {type: string, description: names the work within its job; two can share an instant}
         state: {$ref: '#/components/schemas/VerdictState'}
-        reason: {type: string, description: 'a code that says more, such as expired, no-record, lost, added, when, marked or tolerated'}
+        reason: {type: string, description: 'a code that says more, such as expired, no-record, lost, added, when, marked, tolerated or started'}
         chain_run: {type: string}
         groups: {type: array, items: {type: integer, format: int64}, description: 'its kept runs, newest first'}
         execution: {type: string, description: of the newest run}
@@ -444,7 +444,7 @@ components:
                 type: string
                 description: >-
                   why it is in this state, such as parents, condition, overlap, inactive, added, not-in-chain-run,
-                  independent-parent, later-instant, incomplete-period, period-joined, params-differ, no-timezone, runs-under-way,
+                  independent-parent, later-instant, incomplete-period, started, period-joined, params-differ, no-timezone, runs-under-way,
                   ran-elsewhere, taken-over, outdated, when, missing-key, edited, chain-timeout or marked; lost also for a running step
               waits_for: {type: array, items: {type: string}, description: the parents that have not ended}
               blocked_by:

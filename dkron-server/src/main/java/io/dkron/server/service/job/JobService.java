@@ -11,6 +11,7 @@ import io.dkron.core.job.Footprint;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.problem.Problem;
 import io.dkron.server.service.memory.BodyRoom;
 import io.dkron.server.service.model.CatalogJob;
@@ -45,6 +46,30 @@ public final class JobService {
     /** The job of that name. @throws NotLoadedException before the jobs were read from the store */
     public Optional<CatalogJob> find(JobName name) {
         return loaded().find(name);
+    }
+
+    /** The head of the pipeline if this is its only first step, which stands for it in a run, backfill, hook or pause. Else the name itself. */
+    public JobName startOf(JobName name) {
+        return model.jobs()
+                .find(name)
+                .map(step -> step.job().definition())
+                .filter(step -> step.parents().size() == 1)
+                .flatMap(step -> model.jobs()
+                        .find(step.parents().getFirst())
+                        .filter(head -> head.dependents().size() == 1
+                                && PipelineHead.isFirstStepOf(step, head.job().definition())))
+                .map(head -> head.job().name())
+                .orElse(name);
+    }
+
+    /** As {@link #startOf}, but a step that is disabled itself must be able to be enabled. */
+    public JobName switchOf(JobName name) {
+        return model.jobs()
+                        .find(name)
+                        .filter(step -> step.job().definition().disabled())
+                        .isPresent()
+                ? name
+                : startOf(name);
     }
 
     /** Whether a job of this name is stored; false for an empty name. */

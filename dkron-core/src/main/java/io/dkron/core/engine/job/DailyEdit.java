@@ -1,0 +1,76 @@
+package io.dkron.core.engine.job;
+
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.job.JobState;
+import io.dkron.core.job.Timetable;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * What a new time or zone of a pipeline's daily schedule means for the present date, which must be done once (protocol P53). Pure.
+ *
+ * @param before the state that the old schedule has left
+ * @param atLastDue the schedule of its last due instant, which an earlier edit may have replaced
+ */
+record DailyEdit(Timetable old, JobState before, Timetable atLastDue, Timetable edited) {
+    static DailyEdit of(Jobs jobs, JobEntry stored, Timetable edited) {
+        return new DailyEdit(
+                stored.timetable(),
+                stored.state(),
+                stored.state()
+                        .lastDue()
+                        .map(due -> jobs.timetableAt(stored, due))
+                        .orElseGet(stored::timetable),
+                edited);
+    }
+
+    /** The first of these firings that is for a new date. */
+    Optional<Instant> withoutRepeatedDates(Optional<Instant> next, Function<Instant, Optional<Instant>> after) {
+        Optional<Instant> at = next;
+        while (at.filter(this::repeatsDate).isPresent()) {
+            at = at.flatMap(after);
+        }
+        return at;
+    }
+
+    private boolean repeatsDate(Instant next) {
+        return isOnlyOfDay(next, edited)
+                && before.lastDue()
+                        .filter(due -> isOnlyOfDay(due, atLastDue)
+                                && !dateOf(next, edited).isAfter(dateOf(due, atLastDue)))
+                        .isPresent();
+    }
+
+    /** The date that the old schedule had yet to run, and whose new time has passed. */
+    Optional<WorkUnit> passedOver(Instant now) {
+        return before.next()
+                .filter(next -> isOnlyOfDay(next, old))
+                .flatMap(next -> firstOn(dateOf(next, old), edited))
+                .filter(at -> !at.isAfter(now) && isOnlyOfDay(at, edited))
+                .map(at -> WorkUnit.of(at, edited.zone(), true));
+    }
+
+    /** Only for a recurring schedule, since a single time is asked for by itself. */
+    private static boolean isOnlyOfDay(Instant at, Timetable timetable) {
+        LocalDate day = dateOf(at, timetable);
+        return !timetable.followsRuns()
+                && firstOn(day, timetable)
+                        .flatMap(timetable::next)
+                        .filter(second -> dateOf(second, timetable).isAfter(day))
+                        .isPresent();
+    }
+
+    private static Optional<Instant> firstOn(LocalDate day, Timetable timetable) {
+        return timetable
+                .next(day.atStartOfDay(timetable.zone()).toInstant().minusNanos(1))
+                .filter(at -> dateOf(at, timetable).equals(day));
+    }
+
+    private static LocalDate dateOf(Instant at, Timetable timetable) {
+        return LocalDate.ofInstant(at, timetable.zone());
+    }
+}

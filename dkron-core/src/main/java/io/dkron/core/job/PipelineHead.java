@@ -1,0 +1,62 @@
+package io.dkron.core.job;
+
+import io.dkron.core.problem.Problems;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The job that has a pipeline's name. It holds the schedule, hook, parameters, overlap and pause, and runs no command: its run only
+ * begins the chain run. So no edit of a step changes how the pipeline is started, or loses its days (protocol P53). Pure.
+ */
+public final class PipelineHead {
+    public static final String EXECUTOR = "pipeline";
+
+    /** The key in {@code metadata} by which a head and its steps name their pipeline. */
+    public static final String KEY = "dkron_pipeline";
+
+    /** Why a head cannot run without its followers. */
+    public static final String NOT_ALONE = "a pipeline cannot run without its steps";
+
+    /** They are about a command or its result, and a head's run ends at once. */
+    private static final List<JobField<?>> FOR_STEPS = List.of(
+            JobFields.EXECUTOR_CONFIG,
+            JobFields.PROCESSORS,
+            JobFields.RETRIES,
+            JobFields.TIMEOUT,
+            JobFields.EPHEMERAL,
+            JobFields.EXPECT,
+            JobFields.WAVE,
+            JobFields.POOLS,
+            JobFields.SUSPEND_AFTER,
+            JobFields.TASKS,
+            JobFields.ALLOW_FAILURE);
+
+    private PipelineHead() {}
+
+    /** The metadata must agree, since a plug-in can have the executor's name. */
+    public static boolean isHead(String name, String executor, Optional<String> pipeline) {
+        return executor.equals(EXECUTOR) && pipeline.equals(Optional.of(name));
+    }
+
+    /** Anybody can set {@link #KEY} in a job of their own, so the name must fit too. */
+    public static boolean isStepName(String job, String pipeline) {
+        return job.startsWith(pipeline + "-");
+    }
+
+    public static boolean isStepOf(JobDefinition job, JobName head) {
+        return head.value().equals(job.metadata().get(KEY))
+                && isStepName(job.name().value(), head.value());
+    }
+
+    /** Whether the job follows this head and nothing else. */
+    public static boolean isFirstStepOf(JobDefinition job, JobDefinition head) {
+        return head.isHead() && job.parents().equals(List.of(head.name())) && isStepOf(job, head.name());
+    }
+
+    static void check(JobDefinition job, Problems problems) {
+        if (job.isHead()) {
+            FOR_STEPS.forEach(field -> problems.unless(
+                    !job.isSet(field), field.jsonName(), "has no effect on a pipeline; set it on a step"));
+        }
+    }
+}

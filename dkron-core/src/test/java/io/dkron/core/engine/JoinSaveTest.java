@@ -1,0 +1,66 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.engine.PipelineBench.daily;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.job.JobJson;
+import io.dkron.core.json.Profile;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class JoinSaveTest {
+    private final RunBench runs = new RunBench();
+
+    @BeforeEach
+    void create() {
+        runs.save("sales", daily(2));
+        runs.save("stock", daily(3));
+        runs.save("rates", "'schedule':'0 0 1,2 * * *'");
+        runs.save("load", "'parent_job':'sales'");
+        runs.save("full", "'needs':[{'job':'sales','when':{'mode':'full'}}]");
+        runs.save("below-full", "'parent_job':'full'");
+    }
+
+    private String save(String fields) {
+        byte[] json = ("{'name':'report','executor':'shell'," + fields + "}")
+                .replace('\'', '"')
+                .getBytes(StandardCharsets.UTF_8);
+        var job = JobJson.parse(json, JobJson.Reading.of(Profile.V4, any -> false))
+                .definition();
+        Outcome outcome = runs.queue.ask(
+                request -> new Event.Save(runs.bench.now, request, job, List.of(), Condition.NONE, false, false));
+        return outcome instanceof Outcome.Invalid invalid
+                ? invalid.problems().getFirst().message()
+                : "saved";
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'needs':[{'job':'sales'},{'job':'rates'}]                          | or set join_newest
+            'needs':[{'job':'load'},{'job':'rates'}]                           | or set join_newest
+            'needs':[{'job':'sales'},{'job':'rates'}],'join_newest':true       | saved
+            'needs':[{'job':'sales'},{'job':'rates'}],'join_period':'day'      | saved
+            'needs':[{'job':'sales'},{'job':'rates'}],'join':'any'             | saved
+            'needs':[{'job':'sales'},{'job':'stock'}]                          | saved
+            'needs':[{'job':'sales'},{'job':'load'}]                           | saved
+            'needs':[{'job':'full','optional':true}]                           | no effect on the only parent
+            'needs':[{'job':'full'},{'job':'load','optional':true}]            | no condition can leave out load
+            'needs':[{'job':'load'},{'job':'below-full','optional':true}]      | saved
+            """)
+    void aJoinThatWouldSurpriseItsAuthorIsRefused(String fields, String answer) {
+        assertThat(save(fields)).contains(answer);
+    }
+
+    @Test
+    void aStoredJoinOfTheNewestRunsStaysOne() {
+        String join = "'needs':[{'job':'sales'},{'job':'stock'}]";
+        assertThat(save(join)).isEqualTo("saved");
+        runs.save("stock", "'schedule':'@hourly'");
+
+        assertThat(save(join + ",'retries':1")).isEqualTo("saved");
+    }
+}

@@ -1,0 +1,226 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.engine.PipelineBench.daily;
+import static io.dkron.core.engine.PipelineBench.march;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Grant;
+import io.dkron.core.access.Role;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobHealth;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobStatus;
+import io.dkron.core.verdict.RepairPlan;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A pipeline as a file defines it: the head {@code p}, followed by {@code p-fetch} and {@code p-load} (protocol P53). */
+class PipelineHeadTest {
+    private static final String OWNED = "'metadata':{'dkron_pipeline':'p'}";
+    private static final List<String> JOBS = List.of("p", "p-fetch", "p-load");
+
+    private final VerdictBench pipeline = new VerdictBench();
+    private final Bench bench = pipeline.bench;
+    private final RunBench runs = pipeline.days.runs;
+
+    private void saveHead(String start) {
+        runs.save("p", OWNED, "'executor':'pipeline','overlap':'queue','tags':{}", start);
+    }
+
+    private void create(String start) {
+        saveHead(start);
+        runs.save("p-fetch", OWNED, "'parent_job':'p'");
+        runs.save("p-load", OWNED, "'parent_job':'p-fetch'");
+    }
+
+    private JobStatus status() {
+        return bench.job("p").state().status();
+    }
+
+    private RepairPlan plan(int from, int to) {
+        return pipeline.planDays(JOBS, from, to, Caller.SYSTEM, Set.of());
+    }
+
+    private List<String> repair(int from, int to) {
+        return pipeline.during(() -> pipeline.commands(plan(from, to)).forEach(Runnable::run));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void p53ItsStatusIsThatOfItsSteps(boolean withNewLeader) {
+        create("'schedule':'@manually'");
+        pipeline.chains.run("p", RunInput.NONE.withAt(march(1, 2)));
+        pipeline.end(pipeline.chains.take("p-fetch"));
+        if (withNewLeader) {
+            runs.restart();
+        }
+        assertThat(status()).isEqualTo(JobStatus.RUNNING);
+        assertThat(bench.job("p").state().successCount()).isZero();
+
+        pipeline.days.failing.add("p-load 03-01");
+        pipeline.work();
+        assertThat(status()).isEqualTo(JobStatus.FAILED);
+        assertThat(JobHealth.isFailing(bench.job("p")))
+                .as("listed beside its step")
+                .isFalse();
+
+        assertThat(pipeline.during(() -> pipeline.resume(pipeline.chains.all().getFirst())))
+                .containsExactly("p-load 03-01");
+        assertThat(status()).isEqualTo(JobStatus.SUCCESS);
+    }
+
+    @Test
+    void aBackfillOfTheFailedDayClearsTheFailureOnlyWhenItsStepsHaveSucceeded() {
+        create(daily(2));
+        pipeline.days.failing.add("p-load 03-02");
+        pipeline.until(2, 12);
+
+        pipeline.backfill("p", 2, 2, "'chain':true");
+        assertThat(status()).isEqualTo(JobStatus.RUNNING);
+        pipeline.work();
+        assertThat(status()).isEqualTo(JobStatus.SUCCESS);
+    }
+
+    @Test
+    void itDoesNotStayRunningIfItsChainRunIsGone() {
+        create("'schedule':'@manually'");
+        pipeline.chains.run("p", RunInput.NONE);
+
+        new StoreEditor(bench).deleteChainRuns(any -> true);
+        runs.restart();
+
+        assertThat(status()).isEqualTo(JobStatus.CANCELLED);
+    }
+
+    @Test
+    void chainRunsQueueBehindEachOther() {
+        create("'schedule':'@manually'");
+
+        assertThat(pipeline.during(() ->
+                        List.of(1, 2).forEach(day -> pipeline.chains.run("p", RunInput.NONE.withAt(march(day, 2))))))
+                .containsExactly("p-fetch 03-01", "p-load 03-01", "p-fetch 03-02", "p-load 03-02");
+    }
+
+    @Test
+    void queueingDoesNotMeanThatTheStepsShareFiles() {
+        create(daily(2));
+        pipeline.days.failing.addAll(List.of("p-load 03-02", "p-load 03-03"));
+        pipeline.until(4, 12);
+
+        assertThat(repair(2, 4)).containsExactly("p-load 03-02", "p-load 03-03");
+    }
+
+    @Test
+    void anIntervalAfterTheLastRunCountsFromTheEndOfTheSteps() {
+        create("'schedule':'@after 1h'");
+        bench.pass(Duration.ofHours(1));
+        bench.pass(Duration.ofMinutes(30));
+
+        pipeline.work();
+
+        assertThat(bench.job("p").state().next().orElseThrow()).isAfter(bench.now.plus(Duration.ofMinutes(59)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'schedule':'0 0 6 * * *'",
+                "'schedule':'0 0 18 * * *','timezone':'Asia/Tokyo'",
+                "'schedule':'0 0 1 * * *','timezone':'Asia/Tokyo'"
+            })
+    void aDayThatAnEarlierTimePassesOverIsMissed(String edited) {
+        create(daily(18));
+        pipeline.until(3, 12);
+
+        saveHead(edited);
+
+        assertThat(repair(2, 3)).containsExactly("p-fetch 03-03", "p-load 03-03");
+        assertThat(repair(2, 3)).isEmpty();
+        assertThat(pipeline.during(() -> pipeline.until(4, 12))).containsExactly("p-fetch 03-04", "p-load 03-04");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'schedule':'0 0 18 * * *'", "'schedule':'0 0 6 * * *','timezone':'America/Los_Angeles'"})
+    void aLaterTimeDoesNotRunADayAgain(String edited) {
+        create(daily(6));
+        pipeline.until(3, 12);
+
+        saveHead(edited);
+        saveHead(edited + ",'disabled':true");
+        saveHead(edited);
+        runs.restart();
+
+        assertThat(pipeline.during(() -> pipeline.until(4, 23))).containsExactly("p-fetch 03-04", "p-load 03-04");
+    }
+
+    @Test
+    void itFailsWithoutSteps() {
+        saveHead(daily(2));
+        pipeline.until(2, 12);
+
+        assertThat(status()).isEqualTo(JobStatus.FAILED);
+    }
+
+    @Test
+    void itCannotRunAloneAndOnlyItsStepsFollowIt() {
+        create(daily(2));
+
+        assertThat(runs.queue.ask(request -> new Event.Run(
+                        bench.now,
+                        request,
+                        new JobName("p"),
+                        false,
+                        RunInput.NONE.withAlone(true),
+                        false,
+                        false,
+                        Condition.NONE)))
+                .isInstanceOf(Outcome.Invalid.class);
+        assertThat(bench.save(JobDefinition.named("other").parent(new JobName("p"))))
+                .isInstanceOf(Outcome.Invalid.class);
+        assertThat(bench.orders).isEmpty();
+    }
+
+    @Test
+    void aScopeOfItsStepsCoversItAndNoOtherJobOfThatName() {
+        create(daily(2));
+        Caller editor =
+                new Caller("anna", List.of(Grant.parse("edit@role=etl:p-*").orElseThrow()));
+        JobDefinition head = bench.job("p").definition();
+
+        assertThat(editor.grantsToSave(head)).hasSize(1);
+        assertThat(editor.may(Role.READ, head.with().executor("shell").build())).isFalse();
+        assertThat(Grant.covers("p-f*", head)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 5, 18})
+    void aPipelineThatGetsAHeadKeepsItsFailedAndMissedDays(int hour) {
+        runs.save("p-fetch", OWNED, daily(2));
+        runs.save("p-load", OWNED, "'parent_job':'p-fetch'");
+        pipeline.days.failing.addAll(List.of("p-fetch 03-02", "p-load 03-03"));
+        pipeline.until(4, 12);
+        pipeline.outageUntil(6, 12);
+
+        saveHead(daily(hour));
+        runs.save("p-fetch", OWNED, "'parent_job':'p'");
+
+        assertThat(pipeline.during(() -> pipeline.until(7, 23))).containsExactly("p-fetch 03-07", "p-load 03-07");
+        assertThat(repair(2, 7))
+                .containsExactlyInAnyOrder(
+                        "p-fetch 03-02",
+                        "p-load 03-02",
+                        "p-load 03-03",
+                        "p-fetch 03-05",
+                        "p-load 03-05",
+                        "p-fetch 03-06",
+                        "p-load 03-06");
+        assertThat(repair(2, 7)).isEmpty();
+        assertThat(plan(2, 7).left()).isEmpty();
+    }
+}
