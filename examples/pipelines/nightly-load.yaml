@@ -3,7 +3,6 @@ kind: pipeline
 name: nightly
 cron: "30 2 * * *"
 timezone: Europe/Berlin
-overlap: queue
 overlap_scope: chain
 vars:
   dir: /tmp/dkron-nightly

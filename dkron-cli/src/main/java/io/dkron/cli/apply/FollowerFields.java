@@ -22,6 +22,7 @@ final class FollowerFields {
 
     static void remove(Map<String, Object> job) {
         job.remove("join_period");
+        job.remove("round_starts_with");
         job.remove("when");
         if (inherits(job)) {
             Map<String, Object> written = Fields.object(job, "params");
@@ -40,7 +41,9 @@ final class FollowerFields {
     static Definition restore(Definition checked, Map<String, Object> job) {
         Map<String, Object> when = JobParents.condition(job);
         Definition definition = when.isEmpty() ? checked : checked.with("when", when);
-        for (String field : inherits(job) ? List.of("join_period", "params", "schedule") : List.of("join_period")) {
+        for (String field : inherits(job)
+                ? List.of("join_period", "round_starts_with", "params", "schedule")
+                : List.of("join_period", "round_starts_with")) {
             if (job.getOrDefault(field, Json.NULL) != Json.NULL) {
                 definition = definition.with(field, job.get(field));
             }

@@ -38,7 +38,8 @@ final class PipelineKeys {
             "timezone",
             "params",
             "join_period",
-            "join_newest");
+            "join_newest",
+            "round_starts_with");
 
     static final List<String> PIPELINE =
             join(HEAD, "kind", "name", "after", "cron", "chain_timeout", "vars", "defaults", "steps");

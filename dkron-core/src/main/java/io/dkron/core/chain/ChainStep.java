@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * @param run empty unless the job started
  * @param joined the ends from other chain runs that it started with, for a resume
  * @param followersDue it has ended, but not all of its followers have been judged yet (protocol P31)
- * @param unit the job's work; empty until it is stored, while it waits before a first round, and if an older version stored it
+ * @param unit the job's work; empty until it is stored, and if an older version stored it
  */
 public record ChainStep(
         JobName job,
@@ -204,10 +204,6 @@ public record ChainStep(
 
     public ChainStep withUnit(WorkUnit work) {
         return new ChainStep(job, uid, needs, status, reason, run, joined, followersDue, Optional.of(work));
-    }
-
-    public ChainStep withoutUnit() {
-        return new ChainStep(job, uid, needs, status, reason, run, joined, followersDue, Optional.empty());
     }
 
     /** With a later failure of the same work in place of its own. */

@@ -33,7 +33,7 @@ public record InstantAxis(
 
     public record Rounds(RoundRule rule, Job opener) {}
 
-    /** @param observedOpener the root that came first when a job's parents first joined */
+    /** @param observedOpener the root with which 1.0.0 has begun a job's rounds */
     public static InstantAxis of(PipelineGraph graph, Job job, Function<Job, Optional<JobName>> observedOpener) {
         if (!job.definition().hasParents()) { // most jobs, and asked for each run by hand
             return new InstantAxis(graph, List.of(job), Optional.empty(), Optional.empty(), Map.of());
@@ -55,13 +55,15 @@ public record InstantAxis(
         List<Job> joins = graph.joinsAbove(job);
         Optional<Rounds> rounds = RoundRule.of(graph, roots)
                 .filter(any -> joins.stream().anyMatch(join -> joinsIndependentParents(graph, join)))
-                .flatMap(rule -> rule.opener(Optional.empty())
-                        .or(() -> rule.opener(job, openerOfWidestJoin(graph, joins, observedOpener), observedOpener))
-                        .map(opener -> new Rounds(rule, opener)));
+                .map(rule -> new Rounds(
+                        rule,
+                        rule.openerOfOneDay()
+                                .orElseGet(() -> rule.opener(
+                                        job, openerOfWidestJoin(graph, joins, observedOpener), observedOpener))));
         return new InstantAxis(graph, roots, periodic, rounds, Map.of());
     }
 
-    /** A join of fewer roots cannot tell where the others belong, so it counts only if no wider one will ever observe an order. */
+    /** A join of fewer roots cannot tell where the others belong, so only the widest counts. */
     private static Optional<JobName> openerOfWidestJoin(
             PipelineGraph graph, List<Job> joins, Function<Job, Optional<JobName>> observedOpener) {
         int widest = joins.stream()
@@ -71,7 +73,7 @@ public record InstantAxis(
                 .orElse(0);
         return joins.stream()
                 .filter(join -> graph.roots(join.name()).size() >= widest)
-                .flatMap(join -> observedOpener.apply(join).stream())
+                .flatMap(join -> RoundRule.chosenOpener(join, observedOpener).stream())
                 .findFirst();
     }
 
@@ -100,11 +102,6 @@ public record InstantAxis(
         return roots.size() > 1
                 && !joinsInstants()
                 && graph.joinsAbove(job).stream().anyMatch(join -> joinsIndependentParents(graph, join));
-    }
-
-    /** Whether the job will join by round, once a first join has shown the order of its parents. */
-    public boolean awaitsOpener(Job job) {
-        return joinsNewestRuns(job) && RoundRule.of(graph, roots).isPresent();
     }
 
     /** Whether a root has a recurring schedule. */

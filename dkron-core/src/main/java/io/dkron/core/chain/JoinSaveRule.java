@@ -17,7 +17,7 @@ import java.util.Optional;
 public record JoinSaveRule(PipelineGraph stored) {
     public List<Problem> problems(JobDefinition wanted) {
         // A missing parent has an error of its own.
-        if (!wanted.isSet(JobFields.NEEDS)
+        if (!(wanted.isSet(JobFields.NEEDS) || wanted.isSet(JobFields.ROUND_STARTS_WITH))
                 || wanted.parents().stream()
                         .anyMatch(parent -> stored.jobs().apply(parent).isEmpty())) {
             return List.of();
@@ -39,6 +39,15 @@ public record JoinSaveRule(PipelineGraph stored) {
                             "join_period",
                             "is required, since the parents have no schedules with equal intervals; or set join_newest to take the newest run of each, however old it is"));
         }
+        definition
+                .get(JobFields.ROUND_STARTS_WITH)
+                .filter(wanted -> !opener(job).equals(Optional.of(wanted)))
+                .ifPresent(wanted -> problems.add(new Problem(
+                        "round_starts_with",
+                        opener(job)
+                                .map(first -> "must be a scheduled job above this one that can begin a round, such as "
+                                        + first)
+                                .orElse("is only for a join by round"))));
         for (Need need : definition.needs()) {
             if (need.optional() && definition.needs().size() == 1) {
                 problems.add(new Problem(
@@ -59,14 +68,28 @@ public record JoinSaveRule(PipelineGraph stored) {
         if (job.definition().parents().size() < 2) {
             return false;
         }
-        PipelineGraph graph = new PipelineGraph(
+        PipelineGraph graph = with(job);
+        return InstantAxis.joinsIndependentParents(graph, job)
+                && graph.nearestJoinByPeriod(job).isEmpty()
+                && RoundRule.of(graph, graph.roots(job.name())).isEmpty();
+    }
+
+    private Optional<JobName> opener(Job job) {
+        PipelineGraph graph = with(job);
+        return RoundRule.of(graph, graph.roots(job.name()))
+                .filter(any -> !job.definition().isSet(JobFields.JOIN_PERIOD)
+                        && InstantAxis.joinsIndependentParents(graph, job))
+                .map(rounds -> rounds.opener(
+                                job, job.definition().get(JobFields.ROUND_STARTS_WITH), any -> Optional.empty())
+                        .name());
+    }
+
+    private PipelineGraph with(Job job) {
+        return new PipelineGraph(
                 name -> name.equals(job.name())
                         ? Optional.of(job)
                         : stored.jobs().apply(name),
                 stored.timetables());
-        return InstantAxis.joinsIndependentParents(graph, job)
-                && graph.nearestJoinByPeriod(job).isEmpty()
-                && RoundRule.of(graph, graph.roots(job.name())).isEmpty();
     }
 
     private boolean mayBeLeftOut(JobName parent) {

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * The newest ends of a job's parents since the job last started. Only a job with independent parents has one.
  *
  * @param uid tells the job from a later one of the same name
- * @param opener the root that came first when parents with equal intervals joined, see {@code RoundRule}
+ * @param opener the root with which 1.0.0 has begun its rounds, see {@code RoundRule}
  */
 public record PendingJoin(JobName job, String uid, SortedMap<JobName, ParentEnd> ends, Optional<JobName> opener) {
     public PendingJoin {

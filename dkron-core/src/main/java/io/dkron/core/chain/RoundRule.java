@@ -1,12 +1,14 @@
 package io.dkron.core.chain;
 
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -52,37 +54,62 @@ public record RoundRule(PipelineGraph graph, List<Job> roots, Duration interval)
                         : month.multipliedBy(gap.plus(month.dividedBy(2)).dividedBy(month)));
     }
 
+    /** The root that a join's rounds are to begin with: the one that it states, or else the one that 1.0.0 has stored for it. */
+    public static Optional<JobName> chosenOpener(Job join, Function<Job, Optional<JobName>> stored) {
+        return join.definition().get(JobFields.ROUND_STARTS_WITH).or(() -> stored.apply(join));
+    }
+
     /**
-     * The root that opens each round. For 02:00 and 03:00 the schedules say so. For 23:00 and 01:00, or 02:00 and 18:00, either
-     * order can be meant, so the one counts in which they first joined.
+     * The root that opens each round. For 02:00 and 03:00 the schedules leave no choice. For 23:00 and 01:00, or 02:00 and 18:00, it
+     * is the chosen one, or else the one after the longest gap.
      */
-    public Optional<Job> opener(Optional<JobName> observed) {
+    public Job opener(Optional<JobName> chosen) {
+        return openerOfOneDay()
+                .or(() -> roots.stream()
+                        .filter(root -> chosen.equals(Optional.of(root.name())))
+                        .findFirst())
+                .orElseGet(() -> Collections.min(
+                        roots, Comparator.comparing(this::shortestRoundFrom).thenComparing(Job::name)));
+    }
+
+    Optional<Job> openerOfOneDay() {
         Instant saved = savedAt();
         return roots.stream()
                 .filter(root -> graph.next(root, saved)
                         .filter(first -> othersFollowSoon(root, first))
                         .isPresent())
-                .findFirst()
-                .or(() -> roots.stream()
-                        .filter(root -> observed.equals(Optional.of(root.name())))
-                        .findFirst());
+                .findFirst();
+    }
+
+    /** Of several rounds, so that a weekend does not count. */
+    private Duration shortestRoundFrom(Job opener) {
+        return Stream.iterate(
+                        graph.next(opener, savedAt()), Optional::isPresent, at -> graph.next(opener, at.orElseThrow()))
+                .limit(SAMPLED_GAPS)
+                .map(Optional::orElseThrow)
+                .flatMap(first -> roots.stream()
+                        .flatMap(root -> graph.next(root, first.minusNanos(1)).stream())
+                        .max(Comparator.naturalOrder())
+                        .map(last -> Duration.between(first, last))
+                        .stream())
+                .min(Comparator.naturalOrder())
+                .orElse(interval);
     }
 
     /**
-     * The opener for a job that may have joins of fewer roots above it. Its first join has seen only the last instants of their
-     * rounds, so its own round is moved back until it begins within none of theirs.
+     * The opener for a job that may have joins of fewer roots above it. Its own round is moved back until it begins within none of theirs.
      *
-     * @param observedAbove the root that came first when the parents of such a join first joined
+     * @param stored see {@link #chosenOpener}
      */
-    public Optional<Job> opener(Job job, Optional<JobName> observed, Function<Job, Optional<JobName>> observedAbove) {
-        Optional<Job> opener = opener(observed);
-        if (roots.size() < 3 || opener.isEmpty() || opener(Optional.empty()).isPresent()) {
+    public Job opener(Job job, Optional<JobName> chosen, Function<Job, Optional<JobName>> stored) {
+        Job opener = opener(chosen);
+        if (roots.size() < 3 || openerOfOneDay().isPresent()) {
             return opener;
         }
         List<InnerRound> inner = graph.joinsAbove(job).stream()
-                .flatMap(join -> innerRound(join, observedAbove.apply(join)).stream())
+                .flatMap(join -> innerRound(join, chosenOpener(join, stored)).stream())
                 .toList();
-        Job moved = opener.get();
+        Job moved = opener;
         // The loop is bounded, since the inner rounds together can cover the whole interval.
         for (int i = 0; i < inner.size(); i++) {
             Job candidate = moved;
@@ -94,15 +121,15 @@ public record RoundRule(PipelineGraph graph, List<Job> roots, Duration interval)
             }
             moved = split.get().opener();
         }
-        return Optional.of(moved);
+        return moved;
     }
 
     private record InnerRound(List<Job> roots, Job opener) {}
 
-    private Optional<InnerRound> innerRound(Job join, Optional<JobName> observed) {
+    private Optional<InnerRound> innerRound(Job join, Optional<JobName> chosen) {
         List<Job> own = graph.roots(join.name());
         return own.size() > 1 && own.size() < roots.size()
-                ? new RoundRule(graph, own, interval).opener(observed).map(opener -> new InnerRound(own, opener))
+                ? Optional.of(new InnerRound(own, new RoundRule(graph, own, interval).opener(chosen)))
                 : Optional.empty();
     }
 
@@ -140,16 +167,6 @@ public record RoundRule(PipelineGraph graph, List<Job> roots, Duration interval)
                 .allMatch(root -> graph.next(root, first.minusNanos(1))
                         .filter(limit::isAfter)
                         .isPresent());
-    }
-
-    /** The root of the earliest of these instants, if they are scheduled ones of a single round. */
-    public Optional<JobName> observe(List<Instant> instants) {
-        Instant first = Collections.min(instants);
-        return graph.dueAt(roots, first)
-                .filter(root -> instants.stream()
-                        .allMatch(at -> graph.dueAt(roots, at).isPresent()
-                                && end(root, at).equals(end(root, first))))
-                .map(Job::name);
     }
 
     /** The end of the round that contains the instant. */

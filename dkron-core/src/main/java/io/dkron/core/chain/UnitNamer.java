@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /**
  * Gives work its {@link WorkUnit}, by the definitions as they are now. So call it only for work that has none yet. Pure.
  *
- * @param observedOpener the root that came first when a job's parents first joined
+ * @param observedOpener the root with which 1.0.0 has begun a job's rounds
  */
 public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> observedOpener) {
     private static final int DIGEST_BYTES = 6;
@@ -210,12 +210,21 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
         return axis.rounds().map(InstantAxis.Rounds::opener).or(() -> openerOfDay(job, axis));
     }
 
+    /** The same for a job that joins by these rounds. */
+    public Job openerOf(Job job, RoundRule rounds) {
+        Optional<JobName> chosen = RoundRule.chosenOpener(job, observedOpener);
+        Supplier<Job> own = () -> rounds.opener(job, chosen, observedOpener);
+        return chosen.isPresent() || rounds.openerOfOneDay().isPresent()
+                ? own.get()
+                : openerOf(job).orElseGet(own);
+    }
+
     /** Below a join by day, the work of a job is a day. So the first job whose run is the earliest for a day opens its rounds. */
     private Optional<Job> openerOfDay(Job job, InstantAxis axis) {
         return axis.periodic()
                 .filter(join -> join.definition().get(JobFields.JOIN_PERIOD) == JoinPeriod.DAY)
                 .flatMap(join -> RoundRule.of(graph, axis.roots())
-                        .filter(rule -> rule.interval().equals(JoinPeriod.DAY.length()) && !awaitsFirstRound(job))
+                        .filter(rule -> rule.interval().equals(JoinPeriod.DAY.length()))
                         .flatMap(rule -> graph.period(join, rule.savedAt().plus(WorkUnit.DATE_MARGIN))))
                 .flatMap(day -> axis.roots().stream()
                         .min(Comparator.comparing(root -> graph.next(
@@ -227,14 +236,6 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
                                 .map(at -> Duration.between(day.from(), at))
                                 .map(offset -> offset.isNegative() ? offset : offset.minusDays(offset.toDays()))
                                 .orElse(JoinPeriod.DAY.length()))));
-    }
-
-    /** Whether the job is at or below a join that has yet to observe the order of its rounds. Its units can change with that. */
-    public boolean awaitsFirstRound(Job job) {
-        return graph.roots(job.name()).size() > 1
-                && graph.joinsAbove(job).stream()
-                        .filter(join -> InstantAxis.joinsIndependentParents(graph, join))
-                        .anyMatch(join -> axisOf(join).awaitsOpener(join));
     }
 
     /** Whether the job is at or below a join by period. */

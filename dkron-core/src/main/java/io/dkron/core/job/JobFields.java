@@ -513,6 +513,13 @@ public final class JobFields {
             .advanced()
             .add();
 
+    public static final JobField<Optional<JobName>> ROUND_STARTS_WITH = field(
+                    "round_starts_with", jobName(), FieldGroup.DEPENDENCIES, "A round starts with")
+            .help("For a join by round: the scheduled job whose run comes first. Empty: the one after the longest gap.")
+            .example("extract")
+            .advanced()
+            .add();
+
     // New fields go above this line.
     private static final List<JobField<?>> ALL = List.copyOf(TABLE);
     private static final List<String> NAMES =

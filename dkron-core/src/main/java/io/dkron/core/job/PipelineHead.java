@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * The job that has a pipeline's name. It holds the schedule, hook, parameters, overlap and pause, and runs no command: its run only
- * begins the chain run. So no edit of a step changes how the pipeline is started, or loses its days (protocol P53). Pure.
+ * begins the chain run. So no edit of a step changes how the pipeline is started, or loses its days (protocol P55). Pure.
  */
 public final class PipelineHead {
     public static final String EXECUTOR = "pipeline";

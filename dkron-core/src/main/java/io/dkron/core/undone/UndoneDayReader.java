@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -43,13 +44,12 @@ public final class UndoneDayReader {
 
     private final VerdictReader verdicts;
     private final Instant now;
-    private final Instant since;
+
     private final Set<Map.Entry<JobName, String>> intended = new HashSet<>();
 
     public UndoneDayReader(VerdictProvider provider, Instant now) {
         this.verdicts = provider.reader();
         this.now = now;
-        this.since = now.minus(UndonePipelineFinder.WINDOW);
     }
 
     /**
@@ -59,9 +59,20 @@ public final class UndoneDayReader {
      */
     public Map<JobName, UndoneDays> read(List<Job> pipeline) {
         Map<JobName, UndoneDays> found = new HashMap<>();
+        Optional<Job> head =
+                pipeline.stream().filter(job -> job.definition().isHead()).findFirst();
+        // Days from long before it got its head had left the list already.
+        Instant since = head.map(job -> verdicts.firstRecorded(job)
+                        .map(first -> first.isBefore(now) ? first : now)
+                        .orElse(Instant.EPOCH))
+                .orElse(now)
+                .minus(UndonePipelineFinder.WINDOW);
         for (Job job : pipeline) {
             List<Verdict> recent = verdicts.recordedSince(job, since, MAX_MISSED);
-            recent.stream().filter(this::isIntended).forEach(verdict -> intended.add(key(verdict)));
+            recent.stream()
+                    .filter(verdict -> isIntended(verdict)
+                            && !(head.isPresent() && verdict.reason().equals(MissedFirings.Reason.SUSPENDED.text())))
+                    .forEach(verdict -> intended.add(key(verdict)));
             // If the undone step itself is gone, the first job stands for it.
             Set<Verdict> changed =
                     verdicts

@@ -7,6 +7,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.job.RecentGroup;
 import io.dkron.core.job.UndoneWorkDismissal;
 import io.dkron.core.time.Nanos;
@@ -42,6 +43,7 @@ import java.util.stream.Stream;
  * dismissals are applied afterwards. A restart only empties it.
  */
 public final class UndonePipelineFinder {
+    /** How long undone days are listed. Those of a pipeline with a head stay until somebody deals with them. */
     static final Duration WINDOW = Duration.ofDays(30);
 
     private static final int MAX_PIPELINES = 2_000;
@@ -131,8 +133,11 @@ public final class UndonePipelineFinder {
         Stream<Job> backfilled = source.backfills().get().stream() // a success in one can make followers stale
                 .filter(backfill -> backfill.createdAt().isAfter(since))
                 .flatMap(backfill -> source.jobs().apply(backfill.job()).stream());
-        Stream<Job> troubled = all.flatMap(
-                        job -> lastTrouble(job).filter(since::isBefore).stream().map(time -> Map.entry(job, time)))
+        Stream<Job> troubled = all.flatMap(job -> lastTrouble(job)
+                        .filter(time -> since.isBefore(time)
+                                || job.definition().metadata().containsKey(PipelineHead.KEY))
+                        .stream()
+                        .map(time -> Map.entry(job, time)))
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .map(Map.Entry::getKey);
         return pipelinesOf(Stream.concat(backfilled, troubled), any -> true)

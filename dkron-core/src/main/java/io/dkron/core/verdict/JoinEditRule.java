@@ -39,9 +39,7 @@ final class JoinEditRule {
     String advice(Verdict cutOff) {
         Job job = verdicts.jobOf(cutOff);
         InstantAxis axis = verdicts.index().of(job).axis;
-        if (axis.awaitsOpener(job)) {
-            return "repair that time after a first round has shown the order of the parents, or set a join_period in which each is due";
-        }
+
         return axis.joinsInstants()
                 ? "a parent is not due in its period or round, so resume a failed step with from (--from), or dismiss the work"
                 : "set a join_period on the join in which each parent is due, and then repair that time";

@@ -23,9 +23,6 @@ import java.util.stream.Stream;
 /** Plans the repair of a pipeline's instants: it starts the topmost jobs whose work is missing, and the others follow. For one use. */
 public final class RepairPlanner {
     private static final String BLOCKED = "a job above it is disabled or not done, and is not repaired";
-    private static final String NO_ROUND =
-            "the order of a join's parents is not known yet; run them for one round with at, the earliest first,"
-                    + " or set a join_period to pair them by date, and repair again";
     private static final String CUT_OFF = "since an edit it depends on a join whose other parent has no such instant; ";
 
     private final VerdictReader verdicts;
@@ -161,11 +158,8 @@ public final class RepairPlanner {
             return;
         }
         if (verdicts.joinEdits().isCutOff(verdict)) {
-            boolean awaitsRound =
-                    verdict.unit().span().isPresent() && verdicts.index().namer.awaitsFirstRound(job);
-            left.add(new RepairPlan.Left(
-                    verdict,
-                    awaitsRound ? NO_ROUND : CUT_OFF + verdicts.joinEdits().advice(verdict)));
+
+            left.add(new RepairPlan.Left(verdict, CUT_OFF + verdicts.joinEdits().advice(verdict)));
             return;
         }
         ParentVerdicts parents = verdicts.parentsOf(job, verdict.unit());
@@ -189,7 +183,7 @@ public final class RepairPlanner {
                         || (verdict.isUntaken() && whySkipped(job).isPresent()))) {
             return;
         } else if (lacksParent) {
-            left.add(new RepairPlan.Left(verdict, whyBlocked(verdict, parents)));
+            left.add(new RepairPlan.Left(verdict, whyBlocked(parents)));
             return;
         }
         Optional<String> why = isFollowing ? whySkipped(job) : plan(job, verdict, parents);
@@ -249,11 +243,8 @@ public final class RepairPlanner {
                         || !verdicts.jobOf(unknown).state().anchor().isAfter(unknown.at()));
     }
 
-    private String whyBlocked(Verdict verdict, ParentVerdicts parents) {
-        if (verdict.reason().equals(StepReason.INDEPENDENT_PARENT)
-                && parents.fulfilment() == ParentVerdicts.Fulfilment.NOT_NEEDED) {
-            return NO_ROUND;
-        }
+    private static String whyBlocked(ParentVerdicts parents) {
+
         return parents.fulfilment() == ParentVerdicts.Fulfilment.UNKNOWN ? RepairStartPlanner.UNKNOWN_ABOVE : BLOCKED;
     }
 
@@ -278,7 +269,7 @@ public final class RepairPlanner {
         if (changed.isPresent()) {
             return changed;
         } else if (isBlocked(job, verdict, parents)) {
-            return Optional.of(whyBlocked(verdict, parents));
+            return Optional.of(whyBlocked(parents));
         } else if (parentsDiffer(job, verdict, parents)) {
             return Optional.of(
                     "its parents ran with different values of an inherited parameter; run all with the same");

@@ -37,7 +37,7 @@ public interface RunArchive {
     /** One step with its result. */
     Optional<ChainStep> step(ChainRun run, JobName job);
 
-    /** The root that came first when the job's parents first joined. */
+    /** The root with which 1.0.0 has begun the job's rounds. */
     Optional<JobName> observedOpener(Job join);
 
     /** The recorded changes of the job, oldest first. */

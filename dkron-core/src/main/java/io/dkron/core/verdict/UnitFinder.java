@@ -132,9 +132,7 @@ final class UnitFinder {
     List<WorkUnit> above(Job ancestor, Job job, WorkUnit recorded) {
         JobOutcomes theirs = index.of(ancestor);
         WorkUnit unit = index.of(job).mapper.overnightRoundOf(recorded).orElse(recorded);
-        if (unit.isPlainDate() && index.of(job).axis.awaitsOpener(job) && !theirs.axis.isDue(unit.at())) {
-            return List.of(); // its round may have the other parent's instant of the next or the previous date
-        }
+
         Optional<WorkUnit> same = theirs.find(unit)
                 .map(JobOutcomes.UnitRecords::unit)
                 .filter(own -> !index.of(job).excludes(unit, theirs, own));

@@ -312,7 +312,6 @@ public final class VerdictReader {
                     () -> joinEdits.isCutOff(job, unit),
                     decision -> index.laterPeriod(own, decision.unit(), decision.chain())
                             .isPresent(),
-                    () -> own.axis.awaitsOpener(job),
                     own.horizon,
                     own.horizonAbove,
                     index.restored());

@@ -34,7 +34,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
      * @param hasLostUndoneStep whether an undone step of that day is gone, so that the job may have its work
      * @param cutOffByJoin see {@link JoinEditRule}
      * @param isForLaterPeriod see {@link OutcomeIndex#laterPeriod}
-     * @param awaitsOpener whether the job will join by round, once the order of its parents is known
+     *
      * @param horizon see {@link OutcomeEntry.Horizon}
      * @param horizonAbove the highest of the jobs above
      * @param restored the store's last restore or accepted rollback
@@ -51,7 +51,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
             BooleanSupplier hasLostUndoneStep,
             BooleanSupplier cutOffByJoin,
             Predicate<OutcomeRecord> isForLaterPeriod,
-            BooleanSupplier awaitsOpener,
+
             long horizon,
             long horizonAbove,
             Optional<Instant> restored) {}
@@ -242,7 +242,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
         return switch (fulfilment) {
             case CANCELLED -> verdict(VerdictState.CANCELLED, StepReason.PARENTS);
             case BROKEN -> verdict(VerdictState.NOT_REACHED, StepReason.CONDITION);
-            case NOT_NEEDED -> beforeFirstRound().orElseGet(this::withoutNeededParent);
+            case NOT_NEEDED -> withoutNeededParent();
             case UNKNOWN, MET ->
                 own.decision()
                         .filter(decision -> fulfilment == ParentVerdicts.Fulfilment.MET
@@ -276,14 +276,6 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                                         .apply(parent)
                                         .filter(isDeferred)
                                         .isPresent());
-    }
-
-    /** The other parent has no such instant, but the job owes a run for the round that a backfill could not identify yet. */
-    private Optional<Verdict> beforeFirstRound() {
-        return own.decision()
-                .filter(decision -> decision.reason().code().equals(StepReason.INDEPENDENT_PARENT)
-                        && facts.awaitsOpener().getAsBoolean())
-                .map(decision -> unlessRestored(decision, VerdictState.NOT_REACHED, StepReason.INDEPENDENT_PARENT));
     }
 
     /** If a failed branch kept the job from running, removing that branch or inserting a join must not complete the day. */

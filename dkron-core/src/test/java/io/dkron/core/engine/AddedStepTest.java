@@ -230,25 +230,6 @@ class AddedStepTest extends EditFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aStepStaysUndoneWhileTheOrderOfItsParentsIsUnknown(boolean hasFailed) {
-        if (hasFailed) {
-            failLeftBeforeRatesEnds();
-        } else {
-            beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
-            chains.fail("rates", 1);
-        }
-        passUntil(2, 20);
-        edit("right", daily(15));
-        connectRight("left", hasFailed ? "extract" : "rates", "");
-
-        assertThat(resumeRefusal(chains.newest()).isPresent()).isEqualTo(hasFailed);
-        assertThat(rerun("repair", "all")).isEqualTo(hasFailed ? List.of() : List.of("rates"));
-        assertThat(pipeline.verdict("left", 2).state())
-                .isEqualTo(hasFailed ? VerdictState.FAILED : VerdictState.NOT_REACHED);
-    }
-
-    @ParameterizedTest
     @CsvSource({"2, ''", "3, ''", "2, day", "3, day", "15, day"})
     void anUnreachedStepStaysUndoneWhileItsNewIndependentParentIsUnknown(int hour, String period) {
         beginDay(AFTER_EXTRACT, "'parent_job':'rates'");

@@ -4,17 +4,16 @@ import static io.dkron.core.engine.PipelineBench.daily;
 import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.RunOrder;
-import io.dkron.core.verdict.RepairPlan;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Parents at 23:00 and 01:00, before their first round has shown which of them comes first. */
+/** Parents at 23:00 and 01:00, in their first round. */
 class FirstRoundTest {
     private static final List<String> FIRST_NIGHT = List.of("extract 03-02", "join 03-03", "left 03-03", "right 03-03");
 
@@ -87,33 +86,31 @@ class FirstRoundTest {
     }
 
     @Test
-    void aJoinThatBackfillsCouldNotStartStaysUndone() {
-        pipeline.days.runs.save("publish", "'parent_job':'join'");
-        pipeline.during(() -> pipeline.backfill("rates", 1, 2, "'chain':true"));
-        pipeline.during(() -> pipeline.backfill("extract", 1, 1, "'chain':true"));
+    void backfillsStartTheJoinBeforeAnyRoundHasRun() {
+        pipeline.during(() -> pipeline.backfill("rates", 2, 2, "'chain':true"));
 
-        RepairPlan plan = pipeline.plan(1, 2, Caller.SYSTEM);
-        assertThat(plan.startedJobs()).isEmpty();
-        assertThat(plan.left())
-                .filteredOn(left -> left.verdict().job().value().equals("join")
-                        && left.verdict().state().needsRepair())
-                .hasSize(3)
-                .allSatisfy(left -> assertThat(left.why()).contains("one round"));
-        assertThat(plan.left()).noneSatisfy(left -> assertThat(left.why()).contains("edit"));
-
-        pipeline.until(3, 12);
-        assertThat(pipeline.repair(2, 2))
-                .containsExactlyInAnyOrder("join 03-02", "left 03-02", "right 03-02", "publish 03-02");
+        assertThat(pipeline.during(() -> pipeline.backfill("extract", 1, 1, "'chain':true")))
+                .containsExactly("extract 03-01", "join 03-02", "left 03-02", "right 03-02");
     }
 
-    @Test
-    void aJoinByDayBelowItGetsTheSameAdvice() {
-        pipeline.during(() -> pipeline.backfill("rates", 1, 1, "'chain':true"));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theTimeOfTheSaveDoesNotChooseTheOrderButTheJobCan(boolean isStated) {
+        VerdictBench midnight = new VerdictBench();
+        midnight.until(2, 0);
+        midnight.days.runs.save("extract", daily(23));
+        midnight.days.runs.save("rates", daily(1));
+        midnight.days.runs.save(
+                "join",
+                "'needs':[{'job':'extract'},{'job':'rates'}]" + (isStated ? ",'round_starts_with':'rates'" : ""));
+        midnight.until(4, 12);
 
-        assertThat(pipeline.plan(1, 1, Caller.SYSTEM).left())
-                .filteredOn(left -> left.verdict().job().value().equals("left"))
-                .singleElement()
-                .satisfies(left -> assertThat(left.why()).contains("one round"));
+        assertThat(midnight.last("join", 3).orElseThrow().inputs())
+                .isEqualTo(Map.of(
+                        "extract",
+                        midnight.lastResult("extract", isStated ? 3 : 2),
+                        "rates",
+                        midnight.lastResult("rates", 3)));
     }
 
     @Test

@@ -47,6 +47,8 @@ class JoinSaveTest {
             'needs':[{'job':'sales'},{'job':'rates'}],'join':'any'             | saved
             'needs':[{'job':'sales'},{'job':'stock'}]                          | saved
             'needs':[{'job':'sales'},{'job':'load'}]                           | saved
+            'needs':[{'job':'sales'},{'job':'stock'}],'round_starts_with':'stock' | such as sales
+            'needs':[{'job':'sales'},{'job':'load'}],'round_starts_with':'sales'  | only for a join by round
             'needs':[{'job':'full','optional':true}]                           | no effect on the only parent
             'needs':[{'job':'full'},{'job':'load','optional':true}]            | no condition can leave out load
             'needs':[{'job':'load'},{'job':'below-full','optional':true}]      | saved

@@ -59,7 +59,7 @@ class NestedJoinTest {
     }
 
     @Test
-    void aJoinOfTheNewestRunsIsNotRepeatedOnceItsParentsFormRounds() {
+    void aRepairDoesNotRepeatTheFirstRoundOfDistantParents() {
         saveJoinOfDistantParents();
         pipeline.until(3, 20);
 
@@ -114,7 +114,7 @@ class NestedJoinTest {
         pipeline.until(2, 1);
         runs.save("extract", daily(2));
         runs.save("right", daily(15));
-        runs.save("left", "'needs':[{'job':'extract'},{'job':'right'}]");
+        runs.save("left", "'needs':[{'job':'extract'},{'job':'right'}],'round_starts_with':'extract'");
         runs.save("publish", "'parent_job':'left'");
     }
 

@@ -254,7 +254,7 @@ class NewJoinTest {
     }
 
     @Test
-    void aDayIsNotPairedBeforeTheOrderOfItsParentsIsKnown() {
+    void aDayIsPairedWithTheNextMorningOfItsNewParent() {
         pipeline.until(2, 0);
         runs.save("extract", daily(23));
         runs.save("rates", daily(1));
@@ -262,9 +262,6 @@ class NewJoinTest {
         pipeline.days.failing.add("left 03-02");
         pipeline.until(3, 12);
         edit("left", BOTH);
-
-        assertThat(pipeline.repair(2, 2)).isEmpty();
-        pipeline.until(4, 12);
 
         assertThat(pipeline.repair(2, 2)).containsExactly("left 03-02");
         assertThat(pipeline.last("left", 2).orElseThrow().inputs())

@@ -45,7 +45,7 @@ class OvernightRoundSimulationTest {
         ROUND_WITH_THIRD_BETWEEN(-2, 1, 0, "", WITH_RIGHT),
         ROUND_WITH_EARLY_THIRD(-1, 1, -2, "", WITH_RIGHT),
         DAY_IN_OTHER_ZONE(-1, 1, 3, "", "'parent_job':'join','timezone':'Europe/Berlin'" + BY_DAY),
-        ROUND_WITH_LATE_THIRD(2, 3, 18, "", WITH_RIGHT);
+        ROUND_WITH_LATE_THIRD(2, 3, 18, "", WITH_RIGHT + ",'round_starts_with':'extract'");
 
         final Map<String, Integer> hours;
         final String join;

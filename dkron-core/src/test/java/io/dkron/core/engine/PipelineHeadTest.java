@@ -12,6 +12,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
+import io.dkron.core.undone.UndoneDayReader;
 import io.dkron.core.verdict.RepairPlan;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A pipeline as a file defines it: the head {@code p}, followed by {@code p-fetch} and {@code p-load} (protocol P53). */
+/** A pipeline as a file defines it: the head {@code p}, followed by {@code p-fetch} and {@code p-load} (protocol P55). */
 class PipelineHeadTest {
     private static final String OWNED = "'metadata':{'dkron_pipeline':'p'}";
     private static final List<String> JOBS = List.of("p", "p-fetch", "p-load");
@@ -53,7 +54,7 @@ class PipelineHeadTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void p53ItsStatusIsThatOfItsSteps(boolean withNewLeader) {
+    void p55ItsStatusIsThatOfItsSteps(boolean withNewLeader) {
         create("'schedule':'@manually'");
         pipeline.chains.run("p", RunInput.NONE.withAt(march(1, 2)));
         pipeline.end(pipeline.chains.take("p-fetch"));
@@ -157,6 +158,17 @@ class PipelineHeadTest {
         runs.restart();
 
         assertThat(pipeline.during(() -> pipeline.until(4, 23))).containsExactly("p-fetch 03-04", "p-load 03-04");
+    }
+
+    @Test
+    void anUndoneDayIsListedHoweverOldItIs() {
+        create(daily(2));
+        pipeline.days.failing.add("p-load 03-02");
+        pipeline.until(3, 12);
+
+        assertThat(new UndoneDayReader(pipeline.reader.verdicts(), bench.now.plus(Duration.ofDays(100)))
+                        .read(JOBS.stream().map(bench::job).toList()))
+                .containsOnlyKeys(new JobName("p-load"));
     }
 
     @Test

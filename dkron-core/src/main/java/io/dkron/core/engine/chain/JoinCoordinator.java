@@ -99,7 +99,7 @@ final class JoinCoordinator {
         }
         return roundsOf(job, namer)
                 .filter(rounds -> job.definition().get(JobFields.JOIN) == Join.ALL)
-                .flatMap(rounds -> byRound(job, rounds))
+                .map(rounds -> byRound(job, rounds))
                 .map(joiner -> joiner.recordFor(job, unit, namer.beside(job.job(), parent, unit)));
     }
 
@@ -142,9 +142,8 @@ final class JoinCoordinator {
             return byPeriod.judge(arrival);
         }
         Optional<RoundRule> rounds = roundsOf(job, chains.namerOf(chain.run(), job.job()));
-        return rounds.flatMap(found -> byRound(job, found))
-                .map(joiner -> joiner.judge(arrival))
-                .orElseGet(() -> new LatestJoiner(jobs, pending, collector).judge(arrival, alone, rounds));
+        return rounds.map(found -> byRound(job, found).judge(arrival))
+                .orElseGet(() -> new LatestJoiner(jobs, pending, collector).judge(arrival, alone));
     }
 
     /** Below a join by period, a job's work is that period. It must not complete it with another parent's result for an earlier instant. */
@@ -218,7 +217,7 @@ final class JoinCoordinator {
         if (needsAllOfSeveral(job)
                 && (isBlocked || (verdict.state() == StepState.READY && periods.hasRecords(job.name())))) {
             roundsOf(job, chains.namerOf(chain.run(), job.job()))
-                    .flatMap(rounds -> byRound(job, rounds))
+                    .map(rounds -> byRound(job, rounds))
                     .ifPresent(joiner -> joiner.keep(chain, job, inputs.exported(chain, job), !isBlocked));
         }
     }
@@ -233,12 +232,11 @@ final class JoinCoordinator {
         return RoundRule.of(graph, graph.roots(job.name()));
     }
 
-    /** A job that gets all its ends from one chain run never observes an order, and takes that of the join above. */
-    private Optional<RoundJoiner> byRound(JobEntry job, RoundRule rounds) {
+    /** A job that gets all its ends from one chain run has the rounds of the join above. */
+    private RoundJoiner byRound(JobEntry job, RoundRule rounds) {
         UnitNamer namer = new UnitNamer(rounds.graph(), jobs.namer().observedOpener());
-        return rounds.opener(job.job(), pending.opener(job), namer.observedOpener())
-                .or(() -> namer.openerOf(job.job()))
-                .map(opener -> new RoundJoiner(jobs, periods, collector, starter, rounds, opener, chains));
+        Job opener = namer.openerOf(job.job(), rounds);
+        return new RoundJoiner(jobs, periods, collector, starter, rounds, opener, chains);
     }
 
     /** The record of the period or round in which the job joins this chain run with others. */
@@ -248,7 +246,7 @@ final class JoinCoordinator {
         }
         return periods.hasRecords(job.name())
                 ? roundsOf(job, chains.namerOf(chain.run(), job.job()))
-                        .flatMap(rounds -> byRound(job, rounds))
+                        .map(rounds -> byRound(job, rounds))
                         .flatMap(joiner -> joiner.find(chain, job))
                 : Optional.empty();
     }
@@ -281,7 +279,7 @@ final class JoinCoordinator {
                 ? byPeriod.emptyRecord(chain, job).filter(join -> byPeriod.completes(chain, job, join.range()))
                 : roundsOf(job, chains.namerOf(chain.run(), job.job()))
                         .filter(any -> needsAllOfSeveral(job))
-                        .flatMap(rounds -> byRound(job, rounds))
+                        .map(rounds -> byRound(job, rounds))
                         .map(joiner -> joiner.emptyRecord(chain, job));
         return empty.map(join -> join.withEnds(collector.merged(job, inputs.exported(chain, job), step.joined())));
     }

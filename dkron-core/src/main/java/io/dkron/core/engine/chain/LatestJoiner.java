@@ -3,7 +3,6 @@ package io.dkron.core.engine.chain;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.ParentEnd;
-import io.dkron.core.chain.RoundRule;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.state.JobEntry;
@@ -19,11 +18,8 @@ import java.util.function.Function;
 
 /** Joins the newest run of each independent parent, once all have ended since the job last started. */
 record LatestJoiner(Jobs jobs, PendingJoins pending, EndCollector collector) {
-    /**
-     * @param alone the verdict without the ends that are kept
-     * @param rounds present if the order in which the parents join is still to be observed
-     */
-    JoinDecision judge(JoinArrival arrival, JoinRule.Verdict alone, Optional<RoundRule> rounds) {
+    /** @param alone the verdict without the ends that are kept */
+    JoinDecision judge(JoinArrival arrival, JoinRule.Verdict alone) {
         JobEntry job = arrival.job();
         boolean backfill = arrival.run().backfill().isPresent();
         List<JobName> independent = arrival.rule().at(JoinRule.Position.INDEPENDENT);
@@ -35,13 +31,7 @@ record LatestJoiner(Jobs jobs, PendingJoins pending, EndCollector collector) {
         }
         Map<JobName, ParentEnd> ends = collector.merged(job, usableEnds(arrival), arrival.own());
         JoinRule.Verdict verdict = arrival.rule().judge(Join.ALL, ends);
-        List<Instant> instants =
-                ends.values().stream().flatMap(end -> end.at().stream()).toList();
-        pending.set(
-                job,
-                verdict.state() == StepState.READY ? Map.of() : ends,
-                rounds.filter(any -> instants.size() == job.definition().needs().size())
-                        .flatMap(found -> found.observe(instants)));
+        pending.set(job, verdict.state() == StepState.READY ? Map.of() : ends);
         return new JoinDecision(verdict, () -> pending.set(job, ends));
     }
 

@@ -170,15 +170,7 @@ final class OpenChainRuns {
         wakeHolding();
     }
 
-    /** A step that has no work of its own yet gets its unit only when it stops waiting, if a first round may change that meanwhile. */
     private ChainStep withUnit(OpenChainRun chain, JobEntry entry, ChainStep step) {
-        if (step.state() == StepState.WAITING
-                && chain.step(step.job())
-                        .filter(old -> old.unit().isPresent() && old.state() != StepState.DEFERRED)
-                        .isEmpty()
-                && jobs.namer().awaitsFirstRound(entry.job())) {
-            return step.withoutUnit();
-        }
         return step.unit().isPresent() ? step : step.withUnit(unitOf(chain, entry));
     }
 

@@ -38,10 +38,7 @@ final class PendingJoins {
     }
 
     void set(JobEntry entry, Map<JobName, ParentEnd> ends) {
-        set(entry, ends, opener(entry));
-    }
-
-    void set(JobEntry entry, Map<JobName, ParentEnd> ends, Optional<JobName> opener) {
+        Optional<JobName> opener = opener(entry);
         if (ends.isEmpty() && opener.isEmpty()) {
             delete(entry.name());
             return;

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What a new time or zone of a pipeline's daily schedule means for the present date, which must be done once (protocol P53). Pure.
+ * What a new time or zone of a pipeline's daily schedule means for the present date, which must be done once (protocol P55). Pure.
  *
  * @param before the state that the old schedule has left
  * @param atLastDue the schedule of its last due instant, which an earlier edit may have replaced

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Gives the run of a pipeline's head the result of its steps (protocol P53). Its execution succeeds at once, and a client that reads
+ * Gives the run of a pipeline's head the result of its steps (protocol P55). Its execution succeeds at once, and a client that reads
  * or awaits the job's status must not take that for the success of the pipeline.
  */
 public final class HeadStatusRecorder implements RunListener, LeaderTask {

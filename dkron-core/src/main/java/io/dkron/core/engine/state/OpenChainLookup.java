@@ -16,7 +16,7 @@ public interface OpenChainLookup {
     /** The steps of a chain run that has not ended; empty for any other. */
     List<ChainStep> openSteps(String id);
 
-    /** The root that came first when the job's parents first joined. */
+    /** The root with which 1.0.0 has begun the job's rounds. */
     Optional<JobName> observedOpener(Job join);
 
     /** The work of a run that is no task's, also if an older leader has started it. */

@@ -3,7 +3,6 @@ package io.dkron.jaxrs.api.validation;
 import io.dkron.core.chain.PeriodJoin;
 import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.chain.RoundRule;
-import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
@@ -12,9 +11,7 @@ import io.dkron.core.job.JoinPeriod;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,11 +20,10 @@ import java.util.stream.Stream;
  * Says which followers a backfill with {@code chain} will not run, or not by itself. The counterpart of the engine's
  * {@code JoinCoordinator}.
  *
- * @param observedOpener the root that came first when a job's parents first joined
+ *
  * @param advises whether to say that a join needs backfills of its other parents too
  */
-record BackfillWarnings(
-        PipelineGraph graph, Predicate<Job> visible, Function<Job, Optional<JobName>> observedOpener, boolean advises) {
+record BackfillWarnings(PipelineGraph graph, Predicate<Job> visible, boolean advises) {
     private static final int MAX_WARNINGS = 20;
 
     /** @param chain the backfilled job and all below it */
@@ -67,20 +63,11 @@ record BackfillWarnings(
         return joinsInRounds(job)
                 ? needsOthers(job, others, "round", instants.stream())
                 : List.of(job.name() + " will not run: a backfill cannot tell which runs of " + names(jobs(others))
-                        + " belong to its instants; set join_period on " + job.name() + adviceForRounds(job));
-    }
-
-    private String adviceForRounds(Job job) {
-        return RoundRule.of(graph, graph.roots(job.name())).isPresent()
-                ? ", or, if they fall on different dates, first run its parents for one round with at, and then repair the others"
-                : "";
+                        + " belong to its instants; set join_period on " + job.name());
     }
 
     private boolean joinsInRounds(Job job) {
-        return RoundRule.of(graph, graph.roots(job.name()))
-                .flatMap(rounds -> rounds.opener(observedOpener.apply(job)))
-                .or(() -> new UnitNamer(graph, observedOpener).openerOf(job))
-                .isPresent();
+        return RoundRule.of(graph, graph.roots(job.name())).isPresent();
     }
 
     /** @param periods the period or round of each instant */

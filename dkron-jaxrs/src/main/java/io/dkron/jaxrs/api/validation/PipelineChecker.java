@@ -129,8 +129,7 @@ public class PipelineChecker {
     }
 
     private List<String> ofBackfill(Call call, JobName root, Supplier<List<Instant>> instants, boolean advises) {
-        BackfillWarnings warnings = new BackfillWarnings(
-                graph(this::find), JobVisibility.of(call, jobs)::has, backfills::observedOpener, advises);
+        BackfillWarnings warnings = new BackfillWarnings(graph(this::find), JobVisibility.of(call, jobs)::has, advises);
         try {
             return warnings.of(root, withFollowers(root), instants.get());
         } catch (NotLoadedException | StoreException e) { // the leader has started it all the same

@@ -28,6 +28,7 @@ record PipelineWarnings(PipelineGraph graph, Predicate<Job> visible) {
         List<Job> roots = graph.roots(job.name());
         if (!roots.isEmpty() && roots.stream().allMatch(visible)) {
             if (joinsWithoutPeriod(job.definition())
+                    && !job.definition().isSet(JobFields.ROUND_STARTS_WITH)
                     && RoundRule.of(graph, roots).isPresent()) {
                 warnings.add(
                         "join_period",

@@ -139,7 +139,7 @@ paths:
                             cancelled: {type: integer}
                   undone:
                     type: object
-                    description: 'only with explain: pipelines with undone days in the last 30 that are not dismissed'
+                    description: 'only with explain: pipelines with undone days that are not dismissed'
                     properties:
                       total: {type: integer}
                       complete: {type: boolean, description: false if some pipelines were not checked}

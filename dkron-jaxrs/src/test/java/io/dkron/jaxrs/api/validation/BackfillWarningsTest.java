@@ -5,20 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.job.JobName;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class BackfillWarningsTest extends PipelineFixture {
     private final JobName orders = save("orders", atHour("2")).name();
-    private Optional<JobName> observed = Optional.empty();
 
     private List<String> warnings(int count, Duration gap) {
-        return new BackfillWarnings(
-                        graph,
-                        visible,
-                        job -> observed.filter(any -> job.name().value().equals("revenue")),
-                        true)
+        return new BackfillWarnings(graph, visible, true)
                 .of(
                         orders,
                         withFollowers(orders),
@@ -42,14 +36,10 @@ class BackfillWarningsTest extends PipelineFixture {
     void aJoinWithoutKnownRoundsIsNotReached() {
         save("prices", atHour("18"));
         save("revenue", BOTH);
-        assertThat(warnings())
-                .singleElement()
-                .asString()
-                .contains("revenue will not run", "prices", "join_period", "for one round");
-        observed = Optional.of(orders);
+
         assertThat(warnings()).singleElement().asString().contains("prices ended for the same round");
         save("prices", atHour("*"));
-        assertThat(warnings()).singleElement().asString().contains("revenue will not run");
+        assertThat(warnings()).singleElement().asString().contains("revenue will not run", "prices", "join_period");
     }
 
     @Test
@@ -57,7 +47,7 @@ class BackfillWarningsTest extends PipelineFixture {
         save("prices", atHour("18"));
         save("revenue", BOTH);
         save("report", "'needs':[{'job':'revenue'},{'job':'prices'}]");
-        observed = Optional.of(orders);
+
         assertThat(warnings()).hasSize(2).allSatisfy(text -> assertThat(text).contains("for the same round"));
     }
 

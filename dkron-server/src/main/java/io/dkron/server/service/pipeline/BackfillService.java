@@ -86,7 +86,7 @@ public record BackfillService(RecordCache cache, Store store, Keys keys, LeaderR
         return StoredKinds.BACKFILL_PLANS.find(store, keys, id);
     }
 
-    /** The root that came first when the job's parents first joined, by which a backfill finds their rounds. Reads the store. */
+    /** The root with which 1.0.0 has begun the job's rounds. Reads the store. */
     public Optional<JobName> observedOpener(Job job) {
         return StoredKinds.PENDING_JOINS
                 .find(store, keys, ChainRunIds.job(job.name()))
