@@ -6,6 +6,7 @@ import { areaField, choiceField, field, rowsField, switchField, textField } from
 import { keyLabel, sayOr } from './editor-layout.js';
 import { secretInserter, sourceOf } from './editor-pickers.js';
 import { icon } from './icons.js';
+import { isHead } from './job-permissions.js';
 import { say } from './words.js';
 
 const TRUTH = [['', 'editor.truth.unset'], ['true', 'editor.truth.true'], ['false', 'editor.truth.false']];
@@ -172,7 +173,7 @@ export class ConfigForm {
 
 /** The choice of the executor: an installed one, or any name. An executor's settings return if it is chosen again. */
 export function executorField(draft, label, executors) {
-    const installed = executors.map(({ name }) => name);
+    const installed = [...executors.map(({ name }) => name), ...(isHead(draft.job) ? [draft.job.executor] : [])];
     const settings = new Map(executors.map(({ name, initial }) => [name, initial]));
     const other = textField(draft, ['executor'], { label: say('editor.executor.name'), help: say('editor.executor.name.help'), mono: true });
     const choice = el('select', { on: { change: () => {

@@ -9,7 +9,7 @@ import { needsLeader } from './cluster.js';
 import { confirmAction } from './dialog.js';
 import { bdi, el, instantNode, timeNode } from './dom.js';
 import { formDialog } from './form-dialog.js';
-import { roleRefusal } from './job-permissions.js';
+import { isHead, roleRefusal } from './job-permissions.js';
 import { note } from './news.js';
 import { parameterFields } from './run-form.js';
 import { resumeLink } from './situation.js';
@@ -79,7 +79,10 @@ export function view(job, { backfills, opened }, changed) {
     const head = ['range', 'state', 'progress', 'requested', 'actions'].map((column) => el('th', { scope: 'col' }, say(`backfills.column.${column}`)));
     return [
         el('div', { class: 'panel-head' }, el('h2', { id: 'h-backfills' }, say('backfills.title')), el('span', { class: 'grow' }),
-            button(job, say('backfills.new'), () => openForm(job, changed))),
+            button(job, say('backfills.new'), () => openForm(job, () => {
+                history.replaceState(null, '', `?tab=backfills`); // the calendar turns to the new one
+                changed();
+            }))),
         opened ? calendar(job, opened, changed) : el('p', { class: 'muted none', hidden: backfills.length === 0 }, say('backfills.gone')),
         backfills.length === 0 ? el('p', { class: 'muted none' }, say('backfills.none'))
             : el('div', { class: 'scrolls backfill-list', tabindex: '0', role: 'region', 'aria-label': say('backfills.table') },
@@ -208,11 +211,10 @@ export function openForm(job, changed) {
     const dialog = formDialog(say('backfills.new'), [
         [say('backfills.from'), from], [say('backfills.to'), to, say('backfills.to.help')], params.node, [say('backfills.parallel'), parallel],
         el('label', { class: 'choice' }, missed, el('span', {}, say('backfills.only.missed'))),
-        el('label', { class: 'choice' }, chain, el('span', {}, say('backfills.chain'))),
+        el('label', { class: 'choice', hidden: isHead(job) }, chain, el('span', {}, say('backfills.chain'))),
         outlook,
     ], say('backfills.start'), async () => {
         await start(job.name, body());
-        history.replaceState(null, '', `?tab=backfills`); // the calendar turns to the new one
         changed();
     });
     dialog.addEventListener('change', async () => {

@@ -279,7 +279,8 @@ public final class Server {
                 outputs,
                 copy.outputs(),
                 parts.limits(),
-                (int) settings.bytes(Setting.OUTPUT_LIMIT)));
+                (int) settings.bytes(Setting.OUTPUT_LIMIT),
+                new ChainRunRepository(guard, layout.keys())::find));
         cluster = new ClusterService(membership, readiness, settings.string(Setting.BACKEND), this::leave);
         placement = new PlacementService(
                 membership::outlook,

@@ -525,7 +525,8 @@ class FollowerTest {
                     NodeOutputs.NONE,
                     outputs,
                     later,
-                    1_000));
+                    1_000,
+                    any -> Optional.empty()));
             barrier = new LeaderBarrier(
                     new LeaderBarrier.Parts(() -> false, () -> false, () -> leader, applied, workers, later));
             model.replaced(0);

@@ -8,6 +8,7 @@ import io.dkron.core.problem.Problem;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -38,31 +39,43 @@ public final class Applier {
      * @return how many changes failed or were skipped
      */
     public int apply(List<Change> changes, Consumer<String> warnings) {
-        List<Change> unstarted = new ArrayList<>();
         // Their first steps are about to lose the schedule, so the heads need it at once.
         Set<String> running = changes.stream()
                 .filter(Change::getsHead)
                 .flatMap(change -> change.pipeline().stream())
                 .collect(Collectors.toSet());
+        Set<String> starting = changes.stream()
+                .filter(change -> StartFields.areAddedBy(change) && !running.contains(change.name()))
+                .map(Change::name)
+                .collect(Collectors.toSet());
+        // Those pipelines come first, since a join below them is judged by their schedules.
+        Map<Boolean, List<Change>> saves = changes.stream()
+                .filter(change -> change.kind() != Change.Kind.DELETE)
+                .collect(Collectors.partitioningBy(
+                        change -> change.pipeline().filter(starting::contains).isPresent()));
+        int leftOut = saveAll(saves.get(true), starting, warnings) + saveAll(saves.get(false), starting, warnings);
+        if (leftOut > 0) {
+            failed.accept(leftOut + " steps were not saved, since an earlier step of their pipeline failed");
+        }
+        leftOut += delete(changes, warnings);
+        return failures + leftOut;
+    }
+
+    /** @return how many were skipped */
+    private int saveAll(List<Change> saves, Set<String> starting, Consumer<String> warnings) {
+        List<Change> unstarted = new ArrayList<>();
         int leftOut = 0;
-        for (Change change : changes) {
-            if (change.kind() == Change.Kind.DELETE) {
-                continue;
-            }
+        for (Change change : saves) {
             if (isStopped(change)) {
                 leftOut++;
-            } else if (StartFields.areAddedBy(change) && !running.contains(change.name())) {
+            } else if (starting.contains(change.name())) {
                 attempt(change, () -> unstarted.add(saveWithoutStart(change)));
             } else {
                 attempt(change, () -> apply(change, warnings));
             }
         }
-        if (leftOut > 0) {
-            failed.accept(leftOut + " steps were not saved, since an earlier step of their pipeline failed");
-        }
-        unstarted.forEach(first -> start(first, warnings));
-        leftOut += delete(changes, warnings);
-        return failures + leftOut;
+        unstarted.forEach(head -> start(head, warnings));
+        return leftOut;
     }
 
     /** After a failed step, its followers might follow somebody else's job of that name. */

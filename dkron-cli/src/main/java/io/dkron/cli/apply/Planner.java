@@ -63,6 +63,17 @@ public final class Planner {
         OwnershipChecker.check(changes);
         NodeCountChecker.check(changes);
         changes.addAll(deletions(jobs, prune, labels));
+        changes.stream()
+                .filter(change -> change.kind() == Change.Kind.DELETE && change.getsHead())
+                .filter(change -> changes.stream()
+                        .anyMatch(head -> head.kind() == Change.Kind.CREATE
+                                && change.pipeline().equals(Optional.of(head.name()))))
+                .findFirst()
+                .ifPresent(first -> {
+                    throw new IllegalStateException(
+                            first.name()
+                                    + " has the past days of its pipeline, and would be deleted before they are moved to the new head; apply the file once with that step, and then remove or rename it");
+                });
         refuseOutdatedFollowers(changes);
         movePausesToHeads(ordered, changes);
         return changes;

@@ -86,7 +86,7 @@ final class JobDeleteCommand extends ApiCommand {
         return code;
     }
 
-    /** All jobs below it with {@code --cascade}, and else the steps of a pipeline that no other job follows. */
+    /** All jobs below it with {@code --cascade}, and else the steps of a pipeline. */
     private List<String> followersToDelete(ApiClient api, String name) {
         boolean mayHaveSome = cascade
                 || api.find(Call.get(Call.job(name, "")))
@@ -102,12 +102,14 @@ final class JobDeleteCommand extends ApiCommand {
         List<String> below = Lineage.reachable(dependents.apply(name), dependents).stream()
                 .sorted()
                 .toList();
-        return cascade
-                        || below.stream()
-                                .allMatch(each ->
-                                        name.equals(Fields.texts(jobs.getOrDefault(each, Map.of()), "metadata")
-                                                .get(PipelineHead.KEY)))
-                ? below
-                : List.of();
+        List<String> others = below.stream()
+                .filter(each -> !name.equals(Fields.texts(jobs.getOrDefault(each, Map.of()), "metadata")
+                        .get(PipelineHead.KEY)))
+                .toList();
+        if (!cascade && !others.isEmpty()) {
+            throw new IllegalStateException("other jobs follow the pipeline " + name + ": " + String.join(", ", others)
+                    + "; change or delete them first, or delete them too with --cascade");
+        }
+        return below;
     }
 }

@@ -35,7 +35,8 @@ final class SwitchCommands {
                     api.ask(Call.post("/v1/jobs/bulk", body)).objects()) {
                 String name = Fields.text(result, "name");
                 if (Fields.number(result, "status").equals("200")) {
-                    out().println(Safe.text(name) + " " + action + "d");
+                    out().println(Safe.text(result.containsKey("pipeline") ? Fields.text(result, "pipeline") : name)
+                            + " " + action + "d");
                 } else {
                     failed(name + ": " + Fields.text(result, "detail"));
                     code = FAILED;
@@ -78,7 +79,8 @@ final class SwitchCommands {
                 try {
                     Map<String, Object> job =
                             api.ask(Call.post(Call.job(name, "/toggle"))).object();
-                    out().println(Safe.text(name) + (Fields.flag(job, "disabled") ? " disabled" : " enabled"));
+                    out().println(Safe.text(Fields.text(job, "name"))
+                            + (Fields.flag(job, "disabled") ? " disabled" : " enabled"));
                 } catch (ApiException e) {
                     if (e.status() == 0) {
                         throw e; // no answer: the next job would fail too

@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ApplyPipelineTest extends CommandTest {
     private String pipeline(String name, String... steps) {
@@ -173,21 +171,21 @@ class ApplyPipelineTest extends CommandTest {
         assertThat(server.writes()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"a", "renamed"})
-    void aPipelineWithoutAHeadGetsOneWithItsPause(String first) {
+    @Test
+    void aPipelineWithoutAHeadGetsOneWithItsPause() {
         server.storeApplied(
                 "{\"name\":\"p-a\",\"schedule\":\"0 0 2 * * *\",\"disabled\":true,\"metadata\":{\"dkron_pipeline\":\"p\"}}");
 
-        assertThat(dkron("apply", "-f", pipeline("p", first), "--prune", "-y")
-                        .ends(0)
-                        .out())
-                .contains("p created, and stays disabled");
+        assertThat(dkron("apply", "-f", pipeline("p", "renamed"), "--prune", "-y")
+                        .ends(1)
+                        .err())
+                .contains("p-a has the past days of its pipeline");
+        assertThat(dkron("apply", "-f", pipeline("p", "a")).ends(0).out()).contains("p created, and stays disabled");
 
-        assertThat(server.writes()).startsWith("PUT /v1/jobs/p", "PUT /v1/jobs/p-" + first);
+        assertThat(server.writes()).startsWith("PUT /v1/jobs/p", "PUT /v1/jobs/p-a");
         assertThat(server.job("p").disabled()).isTrue();
         assertThat(server.job("p").schedule()).isEqualTo("0 0 2 * * *");
-        assertThat(server.job("p-" + first).disabled()).isFalse();
+        assertThat(server.job("p-a").disabled()).isFalse();
     }
 
     @Test
@@ -212,6 +210,16 @@ class ApplyPipelineTest extends CommandTest {
         dkron("apply", "-f", pipeline("p", "a")).ends(0);
         dkron("apply", "-f", follower, "-f", pipeline("p", "a", "b")).ends(0);
         assertThat(server.job("q").parents()).containsExactly(new JobName("p-b"));
+    }
+
+    @Test
+    void aJoinOfNewPipelinesIsSavedOnceTheyHaveTheirSchedules() {
+        String join = file("j.yaml", "kind: pipeline\nname: j\nafter: [p, q]\nsteps: [{name: a, run: x}]");
+
+        dkron("apply", "-f", join, "-f", pipeline("p", "a"), "-f", pipeline("q", "a"))
+                .ends(0);
+
+        assertThat(server.writes()).endsWith("PUT /v1/jobs/p", "PUT /v1/jobs/q", "PUT /v1/jobs/j", "PUT /v1/jobs/j-a");
     }
 
     @Test

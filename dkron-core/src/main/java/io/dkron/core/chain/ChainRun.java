@@ -4,6 +4,7 @@ import io.dkron.core.execution.RunClass;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobStatus;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
@@ -90,6 +91,16 @@ public record ChainRun(
         /** The form in JSON. */
         public String text() {
             return name().toLowerCase(Locale.ROOT);
+        }
+
+        /** As the status of a pipeline's head. */
+        public JobStatus asStatus() {
+            return switch (this) {
+                case RUNNING -> JobStatus.RUNNING;
+                case SUCCESS -> JobStatus.SUCCESS;
+                case CANCELLED -> JobStatus.CANCELLED;
+                case FAILED, INCOMPLETE -> JobStatus.FAILED;
+            };
         }
 
         /** The state of a chain run with these steps. */

@@ -12,11 +12,10 @@ public final class JobHealth {
 
     private JobHealth() {}
 
-    /** Whether the job is enabled, and has failed tasks or a last result that is a failure of its own. That of a head is a step's. */
+    /** Whether the job is enabled, and has failed tasks or a last result that is a failure of its own. */
     public static boolean isFailing(Job job) {
         JobState state = job.state();
         return !job.definition().disabledOrRetired()
-                && !job.definition().isHead()
                 && (state.tasks().failedSince().isPresent()
                         || lastFailure(state)
                                 .filter(run -> !isTaskAttempt(state, run))

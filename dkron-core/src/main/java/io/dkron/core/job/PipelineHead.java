@@ -3,6 +3,7 @@ package io.dkron.core.job;
 import io.dkron.core.problem.Problems;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The job that has a pipeline's name. It holds the schedule, hook, parameters, overlap and pause, and runs no command: its run only
@@ -13,9 +14,6 @@ public final class PipelineHead {
 
     /** The key in {@code metadata} by which a head and its steps name their pipeline. */
     public static final String KEY = "dkron_pipeline";
-
-    /** Why a head cannot run without its followers. */
-    public static final String NOT_ALONE = "a pipeline cannot run without its steps";
 
     /** They are about a command or its result, and a head's run ends at once. */
     private static final List<JobField<?>> FOR_STEPS = List.of(
@@ -46,6 +44,16 @@ public final class PipelineHead {
     public static boolean isStepOf(JobDefinition job, JobName head) {
         return head.value().equals(job.metadata().get(KEY))
                 && isStepName(job.name().value(), head.value());
+    }
+
+    /** The head of this step; empty if the job is no step, or its pipeline has none yet. */
+    public static Optional<Job> of(JobDefinition step, Function<JobName, Optional<Job>> jobs) {
+        return Optional.ofNullable(step.metadata().get(KEY))
+                .filter(name -> !name.isEmpty())
+                .map(JobName::new)
+                .filter(name -> isStepOf(step, name))
+                .flatMap(jobs)
+                .filter(head -> head.definition().isHead());
     }
 
     /** Whether the job follows this head and nothing else. */

@@ -9,6 +9,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.job.PipelineHead;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -319,7 +320,15 @@ public final class RepairPlanner {
     }
 
     private Optional<String> whyNotStartable(Job job) {
-        return caller.may(Role.RUN, job.definition()) ? whySkipped(job) : Optional.of("you lack the role run for it");
+        return caller.may(Role.RUN, job.definition())
+                ? whySkipped(job).or(() -> whyPaused(job))
+                : Optional.of("you lack the role run for it");
+    }
+
+    private Optional<String> whyPaused(Job step) {
+        return PipelineHead.of(step.definition(), verdicts.source().graph().jobs())
+                .filter(head -> head.definition().disabled() || suspended.test(head))
+                .map(head -> "its pipeline is " + (head.definition().disabled() ? "disabled" : "suspended"));
     }
 
     private Optional<String> whySkipped(Job job) {

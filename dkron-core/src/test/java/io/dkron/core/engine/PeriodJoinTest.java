@@ -188,7 +188,7 @@ class PeriodJoinTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2,3,03-05", "3,3,03-05", "18,2,03-05 with 03-04", "23,1,03-05 with 03-04"})
+    @CsvSource({"2,3,03-05", "3,3,03-05", "2,14,03-05", "23,1,03-05 with 03-04"})
     void p39EqualIntervalsKeepTheirPairsAfterAFailure(int orders, int prices, String last) {
         days.until(1, 20);
         withoutPeriod(daily(orders), daily(prices));

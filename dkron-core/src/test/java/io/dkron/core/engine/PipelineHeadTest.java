@@ -67,9 +67,7 @@ class PipelineHeadTest {
         pipeline.days.failing.add("p-load 03-01");
         pipeline.work();
         assertThat(status()).isEqualTo(JobStatus.FAILED);
-        assertThat(JobHealth.isFailing(bench.job("p")))
-                .as("listed beside its step")
-                .isFalse();
+        assertThat(JobHealth.isFailing(bench.job("p"))).isTrue();
 
         assertThat(pipeline.during(() -> pipeline.resume(pipeline.chains.all().getFirst())))
                 .containsExactly("p-load 03-01");
@@ -169,6 +167,36 @@ class PipelineHeadTest {
         assertThat(new UndoneDayReader(pipeline.reader.verdicts(), bench.now.plus(Duration.ofDays(100)))
                         .read(JOBS.stream().map(bench::job).toList()))
                 .containsOnlyKeys(new JobName("p-load"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLaterTimeDoesNotRunABackfilledDayAgainButOneThatWasOnlyTried(boolean isBackfilled) {
+        pipeline.until(3, 12);
+        create(daily(isBackfilled ? 6 : 15));
+        pipeline.during(() -> {
+            if (isBackfilled) {
+                pipeline.backfill("p", 3, 3, "'chain':true");
+            } else {
+                pipeline.chains.run("p", RunInput.NONE);
+            }
+        });
+
+        saveHead(daily(18));
+
+        assertThat(pipeline.during(() -> pipeline.until(3, 23))).hasSize(isBackfilled ? 0 : 2);
+    }
+
+    @Test
+    void aRepairLeavesTheStepsOfADisabledPipeline() {
+        create(daily(2));
+        pipeline.days.failing.add("p-load 03-02");
+        pipeline.until(2, 12);
+
+        saveHead(daily(2) + ",'disabled':true");
+
+        assertThat(repair(2, 2)).isEmpty();
+        assertThat(plan(2, 2).left()).extracting(RepairPlan.Left::why).containsExactly("its pipeline is disabled");
     }
 
     @Test

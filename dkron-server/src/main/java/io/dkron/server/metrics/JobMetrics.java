@@ -114,7 +114,13 @@ public final class JobMetrics {
             }
             Runs runs = taken.get(job.name());
             if (runs != null) {
-                shown.add(Map.entry(job, runs));
+                // The executions of a head all succeed at once, so its chain runs count.
+                shown.add(Map.entry(
+                        job,
+                        job.definition().isHead()
+                                ? new Runs(
+                                        job.state().successCount(), job.state().errorCount(), Optional.empty())
+                                : runs));
             }
         });
         out.single(

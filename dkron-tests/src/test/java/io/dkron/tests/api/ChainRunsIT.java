@@ -123,7 +123,8 @@ class ChainRunsIT {
     void rootsWithACommonFollowerAreOnePipeline() {
         List.of("cr-set-y", "cr-set-z", "cr-set-alone")
                 .forEach(name -> bench.save(Api.shell(name, "@manually", "true")));
-        bench.save(job("cr-set-a", "true", "[{'job':'cr-set-y'},{'job':'cr-set-z'}]"));
+        bench.save(job("cr-set-a", "true", "[{'job':'cr-set-y'},{'job':'cr-set-z'}]")
+                .put("join_newest", true));
 
         JsonNode found = api.get("/v1/pipelines?search=CR-SET").json();
 

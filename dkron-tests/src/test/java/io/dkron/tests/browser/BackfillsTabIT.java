@@ -114,7 +114,8 @@ class BackfillsTabIT {
         save(job.set("params", Api.parse("{\"rows\":{\"type\":\"integer\",\"default\":1}}")));
         save(Api.shell("tab-other", "@manually", "true"));
         ObjectNode join = Api.shell("tab-join", "", "true");
-        save(join.setAll(Api.parse("{\"needs\":[{\"job\":\"tab-repeat\"},{\"job\":\"tab-other\"}]}")));
+        save(join.setAll(
+                Api.parse("{\"needs\":[{\"job\":\"tab-repeat\"},{\"job\":\"tab-other\"}],\"join_newest\":true}")));
         String path = "/v1/jobs/tab-repeat/backfills";
         api.post(path, """
                 {"from": "2020-01-01", "to": "2022-12-31", "chain": true, "parallel": 2, "params": {"rows": 5}}""");

@@ -97,7 +97,7 @@ class ChainRunsPageIT {
         save("cut-load", "true", "[{'job':'cut-find','when':{'mode':'everything'}}]");
 
         visitor.at("a.resume").click();
-        assertThat(visitor.at("dialog .banner")).containsText("--from cut-find");
+        assertThat(visitor.at(".notes")).containsText("Repair it to choose where it starts.");
         assertThat(visitor.at("dialog button[type=submit]")).hasCount(0);
         visitor.photograph("resume-refused");
 
@@ -193,7 +193,7 @@ class ChainRunsPageIT {
         String name = "wide_transform_the_invoices_of_all_european_regions_";
         jobs.manual("constructor", "true");
         jobs.manual(name + 1, "true");
-        save(name + 2, "true", "[{'job':'constructor'},{'job':'" + name + "1'}]");
+        save(name + 2, "true", "[{'job':'constructor'},{'job':'" + name + "1'}],'join_newest':true");
         for (int i = 3; i < 40; i++) {
             save(name + i, "true", "[{'job':'" + name + Math.max(1, i - 6) + "'}]");
         }
@@ -391,8 +391,8 @@ class ChainRunsPageIT {
     @WholeRun
     @Test
     void theEditorChangesAConditionAndKeepsTheOtherParents() {
-        jobs.manual("flow-a", "true");
         jobs.manual("flow-b", "true");
+        save("flow-a", "true", "[{'job':'flow-b','on':'failure'}]");
         save(
                 "flow-edited",
                 "true",

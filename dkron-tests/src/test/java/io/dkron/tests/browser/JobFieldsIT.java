@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class JobFieldsIT {
     private static final String JOB = "each-field";
     private static final String SCHEDULE = "0 0 3 * * *";
-    private static final List<String> PARENTS = List.of("each-first", "each-second");
+    private static final List<String> PARENTS = List.of("each-second", "each-first", "each-night", "each-morning");
     private static final Map<String, String> RECORDS = Map.of(
             "/v1/calendars/each-off", "{'days':['12-25']}",
             "/v1/calendars/each-on", "{'days':['07-01']}",
@@ -125,6 +125,11 @@ class JobFieldsIT {
                                 choice("concurrency", "Skip the run", "Start anyway"),
                                 choice("executor", "shell", "none: every run fails"))),
                 new Case(
+                        "{'needs':[{'job':'each-night'},{'job':'each-morning'}]}",
+                        List.of(
+                                text("round_starts_with", "each-morning"),
+                                box("join_newest", "Join the newest runs", "yes"))),
+                new Case(
                         "{'schedule':'@yearly'}",
                         List.of(keys("tasks", "Tasks at once: 5Open tasks at most: 1000000", "5"))),
                 new Case(
@@ -146,7 +151,10 @@ class JobFieldsIT {
                                 .status())
                 .as(path)
                 .isBetween(200, 204));
-        PARENTS.forEach(name -> api.save(Api.shell(name, "@manually", "true").put("timezone", "UTC")));
+        api.save(Api.shell("each-first", "@manually", "true").put("timezone", "UTC"));
+        api.save(Api.shell("each-second", "", "true").setAll(json("{'needs':[{'job':'each-first','on':'failure'}]}")));
+        api.save(Api.shell("each-night", "0 0 23 * * *", "true"));
+        api.save(Api.shell("each-morning", "0 0 1 * * *", "true"));
     }
 
     @AfterEach
@@ -200,7 +208,7 @@ class JobFieldsIT {
         api.save(json("""
                 {'name':'each-field','schedule':'@manually','overlap':'skip','keep_logs':{},'retry_max_delay':'',
                  'description':'a\\r\\nb','starts_at':'2090-01-01T00:00:00.5Z','processors':{'log':{}},
-                 'needs':[{'job':'each-first','on':'exit:3','when':{'a':['x, y','','1\\n2'],'b':true},'optional':true}],
+                 'needs':[{'job':'each-second','on':'exit:3','when':{'a':['x, y','','1\\n2'],'b':true},'optional':true},{'job':'each-first'}],
                  'when':{'n':[1,2]},'metadata':{'empty':''},
                  'params':{'n':{'type':'integer','default':9007199254740991}},'executor':'shell',
                  'executor_config':{'command':'true','shell':'1','env':{'A':'x,B=y'},'env_secrets':{'S':'each-secret'}}}"""));

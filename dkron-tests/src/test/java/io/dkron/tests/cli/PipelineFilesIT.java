@@ -68,6 +68,7 @@ class PipelineFilesIT {
     }
 
     private void willMake(String pipeline, String... steps) {
+        bench.willMake(pipeline);
         Stream.of(steps).forEach(step -> bench.willMake(pipeline + "-" + step));
     }
 
@@ -118,11 +119,11 @@ class PipelineFilesIT {
         willMake("nightly", "prepare", "load-orders", "load-customers", "load-products", "publish");
         apply("nightly-load.yaml");
 
-        expect(0, "job", "run", "nightly-prepare", "-p", "rows=2", "--chain");
+        expect(0, "job", "run", "nightly", "-p", "rows=2");
 
         assertThat(Files.readAllLines(folder.resolve("published.csv"))).containsExactly("1", "2", "1", "2", "1", "2");
-        assertThat(api.job("nightly-prepare").path("schedule").asText()).isEqualTo("0 30 2 * * *");
-        assertThat(apply("nightly-load.yaml").lines()).hasSize(5).allMatch(line -> line.endsWith(" unchanged"));
+        assertThat(api.job("nightly").path("schedule").asText()).isEqualTo("0 30 2 * * *");
+        assertThat(apply("nightly-load.yaml").lines()).hasSize(6).allMatch(line -> line.endsWith(" unchanged"));
     }
 
     @Test
@@ -198,11 +199,11 @@ class PipelineFilesIT {
         assertThat(api.get("/v1/jobs/owned-a").status()).isEqualTo(404);
         expect(0, "apply", "-f", pipeline(script, "b", "c"));
         Path plain = Files.writeString(folder.resolve("job.yaml"), "name: owned-b\nschedule: '@manually'\n");
-        assertThat(expect(1, "apply", "-f", plain.toString())).contains("is a step of the pipeline owned");
+        assertThat(expect(1, "apply", "-f", plain.toString())).contains("belongs to the pipeline owned");
 
         String shorter = pipeline(script, "c");
         assertThat(expect(1, "apply", "-f", shorter)).contains("would keep running: owned-b");
-        bench.start("owned-a");
+        bench.start("owned");
         await().atMost(LONG).until(() -> chainRuns("owned-a").size() == 1);
         assertThat(expect(0, "apply", "-f", shorter, "--prune", "-y")).contains("has not ended", "owned-b deleted");
         gate.open();
@@ -211,6 +212,51 @@ class PipelineFilesIT {
         assertThat(api.get("/v1/jobs/owned-b").status()).isEqualTo(404);
         assertThat(api.job("owned-foreign").at("/executor_config/command").asText())
                 .isEqualTo("echo mine");
+    }
+
+    @Test
+    void theOnlyFirstStepStandsForItsPipeline() throws IOException {
+        willMake("named", "a", "b");
+        assertThat(api.send(
+                                "PUT",
+                                "/v1/secrets/named-hook",
+                                "{\"value\":\"hunter22\"}".getBytes(StandardCharsets.UTF_8))
+                        .status())
+                .isEqualTo(204);
+        Path done = folder.resolve("done");
+        Path file = Files.writeString(folder.resolve("named.yaml"), """
+        kind: pipeline
+        name: named
+        cron: 0 2 29 2 *
+        timezone: UTC
+        hook: {secret: named-hook, verify: token}
+        steps: [{name: a, run: echo}, {name: b, run: test ! -e %1$s.broken && echo b >> %1$s}]
+        """.formatted(done));
+        expect(0, "apply", "-f", file.toString());
+
+        assertThat(expect(0, "job", "run", "named-a", "--chain")).contains("named: started", "named-b: success");
+        assertThat(api.post("/v1/hooks/named-a", "{}", "Authorization", "Bearer hunter22")
+                        .status())
+                .isEqualTo(202);
+        awaitEnd("named", 2);
+        assertThat(expect(0, "job", "backfill", "named-a", "--from", "2024-02-29", "--to", "2024-02-29"))
+                .contains("1 of 1 succeeded");
+        assertThat(Files.readAllLines(done)).hasSize(3);
+
+        Files.createFile(folder.resolve("done.broken"));
+        assertThat(api.post("/v1/jobs/named-a").json().path("status").asText()).isEqualTo("failed");
+        assertThat(expect(1, "job", "run", "named")).contains("named-b: failed");
+        assertThat(api.executions("named").findValuesAsText("state"))
+                .containsExactlyInAnyOrder("success", "success", "success", "failed", "failed");
+        assertThat(api.get("/metrics").text()).containsPattern("dkron_job_failing\\{.*\"named\".*} 1");
+
+        assertThat(expect(0, "job", "disable", "named-a")).contains("named disabled");
+        assertThat(api.job("named").path("disabled").asBoolean()).isTrue();
+        assertThat(api.job("named-a").path("disabled").asBoolean()).isFalse();
+
+        assertThat(expect(0, "job", "delete", "named").lines())
+                .containsExactly("named deleted", "named-a deleted", "named-b deleted");
+        assertThat(api.delete("/v1/secrets/named-hook").status()).isEqualTo(204);
     }
 
     @Test

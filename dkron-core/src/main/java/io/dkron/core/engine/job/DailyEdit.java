@@ -7,25 +7,29 @@ import io.dkron.core.job.JobState;
 import io.dkron.core.job.Timetable;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * What a new time or zone of a pipeline's daily schedule means for the present date, which must be done once (protocol P55). Pure.
  *
  * @param before the state that the old schedule has left
- * @param atLastDue the schedule of its last due instant, which an earlier edit may have replaced
+ * @param lastDate the newest date that was due or was run, by the schedule of its time
  */
-record DailyEdit(Timetable old, JobState before, Timetable atLastDue, Timetable edited) {
-    static DailyEdit of(Jobs jobs, JobEntry stored, Timetable edited) {
-        return new DailyEdit(
-                stored.timetable(),
-                stored.state(),
-                stored.state()
-                        .lastDue()
-                        .map(due -> jobs.timetableAt(stored, due))
-                        .orElseGet(stored::timetable),
-                edited);
+record DailyEdit(Timetable old, JobState before, Optional<LocalDate> lastDate, Timetable edited) {
+    static DailyEdit of(Jobs jobs, JobEntry stored, Timetable edited, Instant now) {
+        // A run beside the schedule has the time of its request, and counts for no date.
+        Optional<Instant> lastRun = stored.state()
+                .lastOutcome()
+                .filter(at -> !at.isAfter(now)
+                        && jobs.timetableAt(stored, at).next(at.minusNanos(1)).equals(Optional.of(at)));
+        Optional<LocalDate> lastDate = Stream.concat(stored.state().lastDue().stream(), lastRun.stream())
+                .filter(at -> isOnlyOfDay(at, jobs.timetableAt(stored, at)))
+                .map(at -> dateOf(at, jobs.timetableAt(stored, at)))
+                .max(Comparator.naturalOrder());
+        return new DailyEdit(stored.timetable(), stored.state(), lastDate, edited);
     }
 
     /** The first of these firings that is for a new date. */
@@ -39,10 +43,7 @@ record DailyEdit(Timetable old, JobState before, Timetable atLastDue, Timetable 
 
     private boolean repeatsDate(Instant next) {
         return isOnlyOfDay(next, edited)
-                && before.lastDue()
-                        .filter(due -> isOnlyOfDay(due, atLastDue)
-                                && !dateOf(next, edited).isAfter(dateOf(due, atLastDue)))
-                        .isPresent();
+                && lastDate.filter(last -> !dateOf(next, edited).isAfter(last)).isPresent();
     }
 
     /** The date that the old schedule had yet to run, and whose new time has passed. */

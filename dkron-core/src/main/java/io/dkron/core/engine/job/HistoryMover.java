@@ -5,7 +5,6 @@ import io.dkron.core.engine.run.ScheduleChangeRecorder;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.PipelineHead;
 import java.time.Instant;
@@ -18,11 +17,9 @@ record HistoryMover(Jobs jobs, Writes writes) {
     /** Call it while the job still has its old definition, and write the job afterwards. */
     void beforeEdit(JobEntry entry, JobDefinition saved, Instant now) {
         if (!entry.definition().hasParents() && saved.hasParents()) {
-            Optional.ofNullable(saved.metadata().get(PipelineHead.KEY))
-                    .flatMap(name -> jobs.find(new JobName(name)))
-                    .filter(head ->
-                            head.definition().isHead() && !head.definition().hasParents())
-                    .filter(head -> PipelineHead.isStepOf(entry.definition(), head.name()))
+            PipelineHead.of(entry.definition(), jobs.graph().jobs())
+                    .filter(head -> !head.definition().hasParents())
+                    .flatMap(head -> jobs.find(head.name()))
                     .ifPresent(head -> move(entry, head, now));
         }
     }
@@ -38,6 +35,7 @@ record HistoryMover(Jobs jobs, Writes writes) {
                 .skippedCount(past.skippedCount() + own.skippedCount())
                 .formerSchedules(past.formerSchedules())
                 .lastDue(own.lastDue().or(past::lastDue));
+        past.lastOutcome().filter(any -> own.lastOutcome().isEmpty()).ifPresent(moved::lastOutcome);
         if (former.definition().schedule().equals(head.definition().schedule())) {
             moved.anchor(past.anchor()); // an interval counts from there
         }
@@ -45,7 +43,7 @@ record HistoryMover(Jobs jobs, Writes writes) {
         jobs.retime(head, now);
         head.set(head.state()
                 .with()
-                .next(DailyEdit.of(jobs, former, head.timetable())
+                .next(DailyEdit.of(jobs, former, head.timetable(), now)
                         .withoutRepeatedDates(head.state().next(), head::nextAfter)));
         jobs.change(head, head.job());
         former.set(past.with().missed(List.of()));

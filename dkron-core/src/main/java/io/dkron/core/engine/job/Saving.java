@@ -190,7 +190,7 @@ public final class Saving {
                         ? jobs.nextFiring(edited, lastDue.filter(now::isBefore).orElse(now))
                         : Optional.empty();
                 if (definition.isHead() && next.isPresent()) {
-                    next = DailyEdit.of(jobs, stored.get(), jobs.timetable(edited))
+                    next = DailyEdit.of(jobs, stored.get(), jobs.timetable(edited), now)
                             .withoutRepeatedDates(next, at -> jobs.nextFiring(edited, at));
                 }
             }
@@ -287,7 +287,7 @@ public final class Saving {
                 && !(entry.definition().schedule().equals(saved.schedule())
                         && entry.definition().timezone().equals(saved.timezone()));
         return hasNewTime && !saved.hasParents() && !jobs.quarantine().contains(entry.name())
-                ? DailyEdit.of(jobs, entry, jobs.timetable(withNewTimes(entry, saved, now)))
+                ? DailyEdit.of(jobs, entry, jobs.timetable(withNewTimes(entry, saved, now)), now)
                         .passedOver(now)
                         .filter(day -> saved.isActiveAt(day.at()))
                 : Optional.empty();

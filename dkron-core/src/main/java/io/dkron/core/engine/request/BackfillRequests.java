@@ -19,7 +19,6 @@ import io.dkron.core.history.Change;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
-import io.dkron.core.job.PipelineHead;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Validated;
 import java.time.Instant;
@@ -66,7 +65,8 @@ public final class BackfillRequests {
         }
         JobEntry entry = found.get();
         if (!event.wanted().chain() && entry.definition().isHead()) {
-            return new Outcome.Invalid(List.of(new Problem("chain", PipelineHead.NOT_ALONE)));
+            return new Outcome.Invalid(
+                    List.of(new Problem("chain", "is required for a pipeline, which runs only with its steps")));
         }
         String id = Backfill.idOf(entry.state().uid() + " " + event.request().id());
         Optional<Backfill> repeated = registry.find(id).filter(known -> !event.dryRun());

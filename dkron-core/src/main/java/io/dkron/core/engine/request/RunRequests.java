@@ -20,7 +20,6 @@ import io.dkron.core.execution.Trigger;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.ParameterValues;
-import io.dkron.core.job.PipelineHead;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.queue.DropReason;
@@ -84,7 +83,8 @@ public final class RunRequests {
             return new Outcome.Quarantined(event.job());
         }
         if (event.input().alone() && entry.get().definition().isHead()) {
-            return new Outcome.Invalid(List.of(new Problem("alone", PipelineHead.NOT_ALONE)));
+            return new Outcome.Invalid(
+                    List.of(new Problem("alone", "is not possible for a pipeline, which runs only with its steps")));
         }
         Validated<SortedMap<String, String>> params =
                 ParameterValues.resolve(entry.get().definition(), event.input().params());

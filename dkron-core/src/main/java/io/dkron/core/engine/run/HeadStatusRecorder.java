@@ -97,11 +97,7 @@ public final class HeadStatusRecorder implements RunListener, LeaderTask {
                         .map(entry -> PipelineHead.isStepOf(entry.definition(), head))
                         .orElseGet(() -> PipelineHead.isStepName(step.job().value(), head.value())))
                 .toList();
-        return switch (ChainRun.State.of(own)) {
-            case SUCCESS -> JobStatus.SUCCESS;
-            case CANCELLED -> JobStatus.CANCELLED;
-            case FAILED, INCOMPLETE, RUNNING -> JobStatus.FAILED;
-        };
+        return ChainRun.State.of(own).asStatus();
     }
 
     private void record(JobEntry head, RecentGroup run, JobStatus status, Instant now) {

@@ -85,7 +85,8 @@ public class BulkActions {
         }
         UnaryOperator<JobName> targetOf = switch (word) {
             case "run" -> jobs::startOf;
-            case "enable", "disable" -> jobs::switchOf;
+            // A uid names that very job, as on its own page.
+            case "enable", "disable" -> name -> uids.containsKey(name.value()) ? name : jobs.switchOf(name);
             default -> UnaryOperator.identity();
         };
         return all(names, uids, targetOf, actions.get(word), request).thenApply(results -> answer(call, results));
@@ -159,6 +160,10 @@ public class BulkActions {
         json.startObject().text("name", result.job().value());
         if (result.outcome().done()) {
             json.number("status", 200);
+            if (result.outcome() instanceof Outcome.Saved saved
+                    && !saved.job().name().equals(result.job())) {
+                json.text("pipeline", saved.job().name().value());
+            }
         } else {
             Response problem = OutcomeMapper.of(call, result.outcome());
             json.number("status", problem.getStatus());

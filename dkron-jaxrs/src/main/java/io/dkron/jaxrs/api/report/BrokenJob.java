@@ -24,9 +24,9 @@ record BrokenJob(Job job, Optional<RecentGroup> last, Instant since, boolean lon
             .reversed()
             .thenComparing(broken -> broken.job().name());
 
-    /** Empty if the job is not broken. */
+    /** Empty if the job is not broken, and for a head, whose failed step is listed. */
     static Optional<BrokenJob> of(Job job) {
-        if (!JobHealth.isFailing(job)) {
+        if (!JobHealth.isFailing(job) || job.definition().isHead()) {
             return Optional.empty();
         }
         if (!JobHealth.hasLastRunFailed(job)) {

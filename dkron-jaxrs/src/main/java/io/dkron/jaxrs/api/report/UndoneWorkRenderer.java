@@ -5,6 +5,7 @@ import io.dkron.core.access.Role;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.job.UndoneWorkDismissal;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.store.StoreException;
@@ -107,7 +108,16 @@ public class UndoneWorkRenderer {
 
     private static void writePipeline(JsonOut json, UndonePipelineFinder.Entry entry, Caller caller) {
         List<Job> undone = List.copyOf(entry.undone().keySet());
-        startEntry(json, entry.jobs().get(0), firstRunnable(undone, caller).isPresent());
+        // Several pipelines can be connected, and the undone one need not be the first.
+        Job named = entry.jobs().stream()
+                .filter(job -> job.definition().isHead()
+                        && undone.stream()
+                                .limit(1)
+                                .anyMatch(first -> first.name().equals(job.name())
+                                        || PipelineHead.isStepOf(first.definition(), job.name())))
+                .findFirst()
+                .orElse(entry.jobs().getFirst());
+        startEntry(json, named, firstRunnable(undone, caller).isPresent());
         firstRunnable(entry.jobs(), caller).ifPresent(job -> json.text("runnable_job", job.value()));
         json.name("undone_jobs")
                 .value(undone.stream().map(job -> job.name().value()).toList());

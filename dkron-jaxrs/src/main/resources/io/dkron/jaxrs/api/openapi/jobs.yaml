@@ -160,6 +160,7 @@ paths:
                   properties:
                     name: {type: string}
                     status: {type: integer}
+                    pipeline: {type: string, description: the head that was enabled or disabled in place of its only first step}
                     type: {type: string}
                     detail: {type: string}
         default: {$ref: '#/components/responses/Problem'}

@@ -1,5 +1,6 @@
 package io.dkron.server.service.execution;
 
+import io.dkron.core.chain.ChainRun;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
@@ -44,6 +45,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Reads, starts, cancels and deletes executions. Ended ones are read from the store, running ones have their output so
@@ -64,6 +66,7 @@ public final class ExecutionService {
     private final GroupWaits waits;
     private final NodeOutputs outputs;
     private final OutputHub hub;
+    private final HeadExecutionView heads;
     private final ScheduledExecutorService later;
 
     /**
@@ -85,7 +88,8 @@ public final class ExecutionService {
             NodeOutputs outputs,
             OutputHub hub,
             ScheduledExecutorService later,
-            int outputLimit) {}
+            int outputLimit,
+            Function<String, Optional<ChainRun>> chainRuns) {}
 
     public ExecutionService(Parts parts) {
         model = Objects.requireNonNull(parts.model(), "model");
@@ -98,6 +102,7 @@ public final class ExecutionService {
         outputs = Objects.requireNonNull(parts.outputs(), "outputs");
         hub = Objects.requireNonNull(parts.hub(), "hub");
         later = Objects.requireNonNull(parts.later(), "later");
+        heads = new HeadExecutionView(parts.chainRuns());
         shown = new ShownExecutions.Source(stored, lists, outputs, parts.outputLimit(), reading, sending);
     }
 
@@ -119,19 +124,22 @@ public final class ExecutionService {
      * @param from the lowest id number that is wanted
      */
     public Optional<List<Execution>> list(JobName job, long from) {
-        return known(job).isEmpty()
-                ? Optional.empty()
-                : Optional.of(lists.list(job, from).stream().map(this::known).toList());
+        return known(job)
+                .map(found -> lists.list(job, from).stream()
+                        .map(each -> heads.of(found.job(), known(each)))
+                        .toList());
     }
 
     /** One execution, without its output; empty when the job or the execution is unknown. */
     public Optional<Execution> find(JobName job, ExecutionId id) {
-        if (known(job).isEmpty()) {
+        Optional<CatalogJob> found = known(job);
+        if (found.isEmpty()) {
             return Optional.empty();
         }
         Optional<Execution> listed = lists.known(job, id.number())
                 .flatMap(all -> all.stream().filter(e -> e.id().equals(id)).findFirst());
-        return listed.or(() -> stored.find(job, id, 0)).map(this::known);
+        return listed.or(() -> stored.find(job, id, 0))
+                .map(each -> heads.of(found.get().job(), known(each)));
     }
 
     /** The first line of the stored output, cut after 2 KiB. */
