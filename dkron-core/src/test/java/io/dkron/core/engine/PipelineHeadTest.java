@@ -17,6 +17,7 @@ import io.dkron.core.verdict.RepairPlan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -197,6 +198,25 @@ class PipelineHeadTest {
 
         assertThat(repair(2, 2)).isEmpty();
         assertThat(plan(2, 2).left()).extracting(RepairPlan.Left::why).containsExactly("its pipeline is disabled");
+    }
+
+    @Test
+    void eachOfManyPipelinesInOneChainRunGetsItsOwnStatus() {
+        create(daily(2));
+        List<String> names = IntStream.range(0, 40).mapToObj(i -> "q" + i).toList();
+        for (String name : names) {
+            String owned = "'metadata':{'dkron_pipeline':'" + name + "'}";
+            runs.save(name, owned, "'executor':'pipeline','parent_job':'p-load'");
+            runs.save(name + "-a", owned, "'parent_job':'" + name + "'");
+        }
+        pipeline.days.failing.add("q7-a 03-02");
+
+        pipeline.until(2, 12);
+
+        assertThat(status()).isEqualTo(JobStatus.SUCCESS);
+        assertThat(names)
+                .filteredOn(name -> bench.job(name).state().status() != JobStatus.SUCCESS)
+                .containsExactly("q7");
     }
 
     @Test

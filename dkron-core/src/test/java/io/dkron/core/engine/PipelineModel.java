@@ -156,8 +156,10 @@ final class PipelineModel {
         return start;
     }
 
+    /** As the command does, it plans again: a branch that an edit has made needed is found when the chain run ends. */
     private void complete(int day) {
         repair(day, advice(day));
+        repair(day, Set.of());
         assertThat(readsAsDone(day)).as("day %d is done after one repair", day).isTrue();
         assertThat(plan(day, Set.of()).starts())
                 .as("what a further repair starts")

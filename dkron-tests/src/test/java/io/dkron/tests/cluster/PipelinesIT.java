@@ -87,7 +87,12 @@ class PipelinesIT {
 
         save("one", "echo v=one" + RESULT);
         save("two", gate + "echo v=two" + RESULT);
-        save("of-roots", joined("of-roots $DKRON_SCHEDULED_AT $DKRON_FROM_ONE_V $DKRON_FROM_TWO_V"), "one", "two");
+        api.save(job(
+                        "of-roots",
+                        joined("of-roots $DKRON_SCHEDULED_AT $DKRON_FROM_ONE_V $DKRON_FROM_TWO_V"),
+                        "one",
+                        "two")
+                .put("join_newest", true));
 
         // The path of the result file lies in the node's data directory, which has the node's name.
         String node = "node=$(echo \"$DKRON_RESULT\" | sed 's|.*/cluster/||; s|/.*||'); ";

@@ -349,9 +349,9 @@ final class LeaderParts {
                         tasks.listener(),
                         chainTimeouts,
                         chains,
-                        heads,
                         misses,
-                        removal));
+                        removal,
+                        heads));
     }
 
     private void load(Takeover takeover) {

@@ -72,21 +72,28 @@ public final class HeadStatusRecorder implements RunListener, LeaderTask {
     @Override
     public void ended(RunOutcome outcome, Instant now) {}
 
+    /** It must be the last listener, since each further head gets a step of its own. */
     @Override
     public void chainEnded(ChainRun chain, Collection<ChainStep> steps) {
-        for (ChainStep step : steps) {
-            jobs.find(step)
-                    .filter(entry -> entry.definition().isHead())
-                    .ifPresent(head -> head.state().lastGroups().stream()
-                            .filter(run -> step.run()
-                                    .filter(own -> own.group() == run.group())
-                                    .isPresent())
-                            .findFirst()
-                            .ifPresent(run -> record(
-                                    head,
-                                    run,
-                                    statusOfSteps(head.name(), steps),
-                                    chain.finishedAt().orElseThrow())));
+        List<ChainStep> heads = steps.stream()
+                .filter(step -> step.run().isPresent()
+                        && jobs.find(step)
+                                .filter(entry -> entry.definition().isHead())
+                                .isPresent())
+                .toList();
+        for (ChainStep step : heads) {
+            if (!step.equals(heads.getFirst())) {
+                writes.endStep();
+            }
+            JobEntry head = jobs.find(step).orElseThrow();
+            head.state().lastGroups().stream()
+                    .filter(run -> run.group() == step.run().orElseThrow().group())
+                    .findFirst()
+                    .ifPresent(run -> record(
+                            head,
+                            run,
+                            statusOfSteps(head.name(), steps),
+                            chain.finishedAt().orElseThrow()));
         }
     }
 
