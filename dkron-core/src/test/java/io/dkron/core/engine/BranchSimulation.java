@@ -155,8 +155,22 @@ final class BranchSimulation {
         days.keySet()
                 .forEach(day ->
                         editedSince.computeIfAbsent(day, any -> new HashSet<>()).add(job));
-        steps.put(job, new Step(edges, onlyDry, random.nextInt(4) == 0, timeout));
+        // An optional without effect would be refused.
+        List<Edge> valid = edges.stream()
+                .map(edge -> new Edge(
+                        edge.parent(),
+                        edge.on(),
+                        edge.modes(),
+                        edge.optional() && edges.size() > 1 && isConditional(edge.parent())))
+                .toList();
+        steps.put(job, new Step(valid, onlyDry, random.nextInt(4) == 0, timeout));
         save(job);
+    }
+
+    private boolean isConditional(String job) {
+        Step step = steps.get(job);
+        return step.onlyDry().isPresent()
+                || step.edges().stream().anyMatch(edge -> !edge.modes().isEmpty() || isConditional(edge.parent()));
     }
 
     private void save(String job) {
