@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The steps of a day whose last chain run left work undone (protocol P52). A step's own outcomes are deleted with its job, and a
@@ -23,8 +24,10 @@ import java.util.stream.Collectors;
  * @param job the first job of the chain run
  * @param undone the {@link #digestOf digests} of the steps that still have work to do
  * @param others those of the remaining steps
+ * @param afterRunAlone a step has run again without its followers, and they are the undone ones. A day can have one record of each kind
  */
-public record DayRecord(JobName job, WorkUnit unit, List<String> undone, List<String> others) implements OutcomeEntry {
+public record DayRecord(JobName job, WorkUnit unit, List<String> undone, List<String> others, boolean afterRunAlone)
+        implements OutcomeEntry {
     private static final String KEY_PREFIX = "day-";
     /** So that the record fits into every store. The steps at which the chain run broke come first. */
     private static final int MAX_STEPS = 2_000;
@@ -44,7 +47,13 @@ public record DayRecord(JobName job, WorkUnit unit, List<String> undone, List<St
                 .limit(MAX_STEPS)
                 .collect(Collectors.partitioningBy(
                         DayRecord::isDone, Collectors.mapping(step -> digestOf(step.uid()), Collectors.toList())));
-        return Optional.of(new DayRecord(run.root(), unit, byDone.get(false), byDone.get(true)));
+        return Optional.of(new DayRecord(run.root(), unit, byDone.get(false), byDone.get(true), false));
+    }
+
+    /** @param followers the uids of the jobs below the step that has run alone */
+    public static DayRecord ofRunAlone(JobName first, WorkUnit unit, Stream<String> followers) {
+        return new DayRecord(
+                first, unit, followers.limit(MAX_STEPS).map(DayRecord::digestOf).toList(), List.of(), true);
     }
 
     /** A deferred step belongs to the chain run of another parent. */
@@ -61,8 +70,8 @@ public record DayRecord(JobName job, WorkUnit unit, List<String> undone, List<St
     }
 
     /** Each chain run of a day replaces or deletes the same key, so the leader writes without reading. */
-    public static String keyOf(WorkUnit unit) {
-        return KEY_PREFIX + Digests.hex(unit.name().getBytes(UTF_8), 12);
+    public static String keyOf(WorkUnit unit, boolean afterRunAlone) {
+        return KEY_PREFIX + Digests.hex(unit.name().getBytes(UTF_8), 12) + (afterRunAlone ? "-alone" : "");
     }
 
     public static boolean isKey(String key) {
@@ -71,6 +80,6 @@ public record DayRecord(JobName job, WorkUnit unit, List<String> undone, List<St
 
     @Override
     public String key() {
-        return keyOf(unit);
+        return keyOf(unit, afterRunAlone);
     }
 }

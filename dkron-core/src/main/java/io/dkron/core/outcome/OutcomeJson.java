@@ -31,7 +31,9 @@ public final class OutcomeJson {
                 case OutcomeRecord outcome -> write(json, outcome);
                 case DayRecord day -> {
                     day.unit().write(json.text("kind", "day"));
-                    json.text("undone", String.join(" ", day.undone())).text("others", String.join(" ", day.others()));
+                    json.text("undone", String.join(" ", day.undone()))
+                            .text("others", String.join(" ", day.others()))
+                            .bool("alone", day.afterRunAlone());
                 }
                 case ScheduleChange change -> {
                     change.before().write(json.text("kind", "edit").time("written", change.at()));
@@ -107,7 +109,12 @@ public final class OutcomeJson {
                 case "horizon" -> new OutcomeEntry.Horizon(job, number(in, "through"));
                 case "edit" -> change(job, in);
                 case "day" ->
-                    new DayRecord(job, WorkUnit.read(in).orElseThrow(), words(in, "undone"), words(in, "others"));
+                    new DayRecord(
+                            job,
+                            WorkUnit.read(in).orElseThrow(),
+                            words(in, "undone"),
+                            words(in, "others"),
+                            in.bool("alone", false));
                 default -> outcome(job, in);
             };
         });

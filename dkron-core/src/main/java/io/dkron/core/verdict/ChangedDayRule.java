@@ -149,15 +149,11 @@ final class ChangedDayRule {
 
     /** Whether an undone step of that day is gone. It reads no verdict, and so can help to decide one. */
     boolean hasLostUndoneStep(Job first, WorkUnit unit) {
-        return recordOf(first, unit)
-                .filter(day -> lacksAny(first, day.undone()))
-                .isPresent();
+        return recordsOf(first, unit).anyMatch(day -> lacksAny(first, day.undone()));
     }
 
     private boolean hasLostStep(Job first, WorkUnit unit) {
-        return recordOf(first, unit)
-                .filter(day -> lacksAny(first, day.undone()) || lacksAny(first, day.others()))
-                .isPresent();
+        return recordsOf(first, unit).anyMatch(day -> lacksAny(first, day.undone()) || lacksAny(first, day.others()));
     }
 
     private boolean lacksAny(Job first, Collection<String> steps) {
@@ -170,7 +166,7 @@ final class ChangedDayRule {
     }
 
     /** A first job that was inserted after that day has no run for it, and the record is with the former one. */
-    private Optional<DayRecord> recordOf(Job first, WorkUnit unit) {
+    private Stream<DayRecord> recordsOf(Job first, WorkUnit unit) {
         boolean hasRun = verdicts.index()
                 .of(first)
                 .find(unit)
@@ -181,10 +177,11 @@ final class ChangedDayRule {
                         : verdicts.source().withDescendants(first.name()).reversed())
                 .stream()
                         .flatMap(job -> Stream.ofNullable(days(job).get(unit.name())))
-                        .findFirst();
+                        .limit(1)
+                        .flatMap(List::stream);
     }
 
-    private Map<String, DayRecord> days(Job job) {
+    private Map<String, List<DayRecord>> days(Job job) {
         return verdicts.index().of(job).days;
     }
 }

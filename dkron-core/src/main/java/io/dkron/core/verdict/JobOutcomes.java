@@ -77,7 +77,7 @@ final class JobOutcomes {
     final List<ScheduleChange> changes = new ArrayList<>();
 
     /** By the name of the unit. */
-    final Map<String, DayRecord> days = new HashMap<>();
+    final Map<String, List<DayRecord>> days = new HashMap<>();
     /** What was converted from the records of older versions, and is not stored so. */
     final List<OutcomeEntry> converted = new ArrayList<>();
 

@@ -103,7 +103,10 @@ final class OutcomeIndex {
         for (OutcomeEntry entry : source.archive().outcomes(job)) {
             switch (entry) {
                 case OutcomeRecord record -> records.put(record.key(), record);
-                case DayRecord day -> own.days.put(day.unit().name(), day);
+                case DayRecord day ->
+                    own.days
+                            .computeIfAbsent(day.unit().name(), any -> new ArrayList<>())
+                            .add(day);
                 case ScheduleChange change -> own.changes.add(change);
                 case OutcomeEntry.Horizon horizon -> own.horizon = horizon.through();
             }

@@ -91,7 +91,10 @@ final class OutcomeRetention {
 
     /** The leader deletes the record of a day only if a chain run of this job completes it. Other runs can do so too. */
     void deleteDoneDays() {
-        own.days.values().stream().filter(day -> !isUndone(day.unit())).forEach(this::delete);
+        own.days.values().stream()
+                .flatMap(List::stream)
+                .filter(day -> !isUndone(day.unit()))
+                .forEach(this::delete);
     }
 
     private boolean isUndone(WorkUnit unit) {
@@ -183,7 +186,7 @@ final class OutcomeRetention {
                         follower, run.become(run.state(), StepReason.OUTDATED).storable());
             }
         }
-        Optional.ofNullable(own.days.get(candidate.records().unit().name())).ifPresent(this::delete);
+        own.days.getOrDefault(candidate.records().unit().name(), List.of()).forEach(this::delete);
         for (OutcomeRecord record : candidate.stored()) {
             horizon = Math.max(
                     horizon, Math.max(record.version(), Nanos.of(record.stamp().at())));

@@ -185,7 +185,7 @@ class OutcomeMaintainerTest {
         pipeline.maintain(Long.MAX_VALUE);
 
         assertThat(Stream.of("extract", "left", "right").map(this::count))
-                .containsExactly(404, 403, 401); // the first job also has the record of the failed day
+                .containsExactly(405, 403, 401); // the first job also has the records of the failed and the stale day
         assertThat(Stream.of(11, 12, 13).map(hour -> state("left", hour)))
                 .containsExactly(VerdictState.FAILED, VerdictState.STALE, VerdictState.UNKNOWN);
         assertThat(state("right", 13)).isEqualTo(VerdictState.UNKNOWN);

@@ -219,6 +219,21 @@ class PipelineHeadTest {
                 .containsExactly("q7");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deletingAStaleStepDoesNotCompleteItsDay(boolean isRepairedBefore) {
+        create(daily(2));
+        pipeline.until(2, 12);
+        pipeline.rerun("p-fetch", 2, true);
+        if (isRepairedBefore) {
+            assertThat(repair(2, 2)).containsExactly("p-load 03-02");
+        }
+
+        bench.delete("p-load", false);
+
+        assertThat(plan(2, 2).changed()).hasSize(isRepairedBefore ? 0 : 1);
+    }
+
     @Test
     void itFailsWithoutSteps() {
         saveHead(daily(2));

@@ -17,6 +17,8 @@ import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.UsedRun;
 import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.Lineage;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.outcome.DayRecord;
 import io.dkron.core.outcome.OutcomeEntry;
@@ -27,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Stores the outcome of each run, mark and decision not to run, in the step that decides it (protocol P51). It reads nothing.
@@ -109,6 +112,11 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
         }
         // An older leader started it, and noted nothing of its parents.
         put(entry, first.input().unit().isPresent() ? outcome : outcome.withUsed(earlierRuns(entry, group.number())));
+        if (run instanceof RunOutcome.Succeeded
+                && first.input().alone()
+                && !jobs.childrenOf(entry.name()).isEmpty()) {
+            ranAlone(entry, unit);
+        }
     }
 
     /** So that a healthy job outside a pipeline writes no further key. No record may claim otherwise once the execution is gone. */
@@ -148,16 +156,35 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
 
     /** Stores which steps the day had if the chain run has left work undone, and otherwise deletes that record. */
     public void chainEnded(JobEntry root, ChainRun run, WorkUnit unit, Collection<ChainStep> steps) {
-        String name = OutcomeEntry.prefixOf(root.state().uid()) + DayRecord.keyOf(unit);
+        String prefix = OutcomeEntry.prefixOf(root.state().uid());
         Optional<DayRecord> day = DayRecord.of(run, unit, steps);
         if (day.isPresent()) {
-            writes.put(StoredKinds.OUTCOMES, name, day.get());
-            maintenance.written(name);
-            noteUndone(root, unit.at());
+            putDay(root, day.get());
         } else if (run.isRerun()
                 || isSince(root.state().lastUndone(), unit)) { // so a healthy pipeline writes no further key
-            writes.delete(StoredKinds.OUTCOMES, name);
+            writes.delete(StoredKinds.OUTCOMES, prefix + DayRecord.keyOf(unit, false));
+            writes.delete(StoredKinds.OUTCOMES, prefix + DayRecord.keyOf(unit, true));
         }
+    }
+
+    /** Its followers are stale now, which only their own outcomes would tell. A join of several first jobs has days of its own. */
+    private void ranAlone(JobEntry entry, WorkUnit unit) {
+        List<Job> roots = jobs.graph().roots(entry.name());
+        if (roots.size() == 1 && unit.span().isEmpty() && !unit.isBesideSchedule() && !unit.isRequested()) {
+            Stream<String> followers = Lineage.reachable(jobs.childrenOf(entry.name()), jobs::childrenOf).stream()
+                    .flatMap(name -> jobs.find(name).stream())
+                    .map(each -> each.state().uid());
+            putDay(
+                    jobs.find(roots.getFirst().name()).orElseThrow(),
+                    DayRecord.ofRunAlone(roots.getFirst().name(), unit, followers));
+        }
+    }
+
+    private void putDay(JobEntry root, DayRecord day) {
+        String name = OutcomeEntry.prefixOf(root.state().uid()) + day.key();
+        writes.put(StoredKinds.OUTCOMES, name, day);
+        maintenance.written(name);
+        noteUndone(root, day.unit().at());
     }
 
     /** Whether a record of that time can be one of this unit. */
