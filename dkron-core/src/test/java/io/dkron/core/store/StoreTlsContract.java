@@ -183,7 +183,12 @@ public abstract class StoreTlsContract {
                 .start();
         try {
             assertThat(probe.waitFor(2, TimeUnit.MINUTES)).isTrue();
-            assertThat(probe.exitValue()).as(Files.readString(output)).isZero();
+            // On one line, since the summary of a build shows only the first line of a failure.
+            String printed =
+                    Files.readString(output).replaceAll("\\R\\s+at .*", "").replaceAll("\\s+", " ");
+            assertThat(probe.exitValue())
+                    .as("server running: %s; %s", server.isRunning(), printed)
+                    .isZero();
         } finally {
             probe.destroyForcibly();
         }
