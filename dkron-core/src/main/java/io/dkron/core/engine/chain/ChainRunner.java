@@ -436,10 +436,10 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
     private void close(OpenChainRun chain, Instant now) {
         if (chain.run().finishedAt().isEmpty()) {
             if (!jobs.quarantine().contains(chain.owner())) {
-
                 followers.recordAdded(chain);
                 followers.recordEdited(chain);
             }
+            lifecycle.chainEnding(chain.steps(), now);
             lifecycle.chainEnded(chains.end(chain, now), chain.steps());
         }
         if (lateResults.isExpected(chain)) {

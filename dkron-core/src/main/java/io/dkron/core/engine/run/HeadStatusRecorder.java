@@ -72,9 +72,9 @@ public final class HeadStatusRecorder implements RunListener, LeaderTask {
     @Override
     public void ended(RunOutcome outcome, Instant now) {}
 
-    /** It must be the last listener, since each further head gets a step of its own. */
+    /** Each head has a step of its own, and the last one shares that of the chain run's end. */
     @Override
-    public void chainEnded(ChainRun chain, Collection<ChainStep> steps) {
+    public void chainEnding(Collection<ChainStep> steps, Instant now) {
         List<ChainStep> heads = steps.stream()
                 .filter(step -> step.run().isPresent()
                         && jobs.find(step)
@@ -89,11 +89,7 @@ public final class HeadStatusRecorder implements RunListener, LeaderTask {
             head.state().lastGroups().stream()
                     .filter(run -> run.group() == step.run().orElseThrow().group())
                     .findFirst()
-                    .ifPresent(run -> record(
-                            head,
-                            run,
-                            statusOfSteps(head.name(), steps),
-                            chain.finishedAt().orElseThrow()));
+                    .ifPresent(run -> record(head, run, statusOfSteps(head.name(), steps), now));
         }
     }
 

@@ -37,6 +37,10 @@ public final class RunLifecycle {
         listeners.forEach(listener -> listener.ended(outcome, now));
     }
 
+    public void chainEnding(Collection<ChainStep> steps, Instant now) {
+        listeners.forEach(listener -> listener.chainEnding(steps, now));
+    }
+
     public void chainEnded(ChainRun chain, Collection<ChainStep> steps) {
         listeners.forEach(listener -> listener.chainEnded(chain, steps));
     }

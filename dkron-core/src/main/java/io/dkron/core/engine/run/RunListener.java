@@ -28,6 +28,9 @@ public interface RunListener {
 
     void ended(RunOutcome outcome, Instant now);
 
+    /** Called before the end is stored, so a listener may end steps. After a crash in between, the next leader calls it again. */
+    default void chainEnding(Collection<ChainStep> steps, Instant now) {}
+
     /** Called again after a resume, and when a lost run of it gets its result. */
     default void chainEnded(ChainRun chain, Collection<ChainStep> steps) {}
 
