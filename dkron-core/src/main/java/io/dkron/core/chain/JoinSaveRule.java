@@ -1,5 +1,6 @@
 package io.dkron.core.chain;
 
+import io.dkron.core.job.FormerSchedule;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -33,7 +34,7 @@ public record JoinSaveRule(PipelineGraph stored) {
     private List<Problem> of(Job job) {
         List<Problem> problems = new ArrayList<>();
         JobDefinition definition = job.definition();
-        if (!definition.get(JobFields.JOIN_NEWEST) && joinsNewestRuns(job)) {
+        if (joinsNewestRunsUnasked(job)) {
             problems.add(
                     new Problem(
                             "join_period",
@@ -64,8 +65,24 @@ public record JoinSaveRule(PipelineGraph stored) {
         return problems;
     }
 
-    private boolean joinsNewestRuns(Job job) {
-        if (job.definition().parents().size() < 2) {
+    /**
+     * Whether an edit of a schedule above has taken the job's rounds away. That edit is not refused, since the other parents or the
+     * job itself may be edited next.
+     */
+    public boolean hasLostRounds(Job job) {
+        List<Job> roots = stored.roots(job.name());
+        return joinsNewestRunsUnasked(job)
+                && roots.stream()
+                        .flatMap(root -> root.state().formerSchedules().stream())
+                        .map(FormerSchedule::until)
+                        .filter(edit -> !edit.isBefore(job.state().anchor()))
+                        .flatMap(edit -> stored.asOf(roots, edit).stream())
+                        .anyMatch(then ->
+                                RoundRule.of(then, then.roots(job.name())).isPresent());
+    }
+
+    private boolean joinsNewestRunsUnasked(Job job) {
+        if (job.definition().parents().size() < 2 || job.definition().get(JobFields.JOIN_NEWEST)) {
             return false;
         }
         PipelineGraph graph = with(job);

@@ -3,6 +3,8 @@ package io.dkron.core.engine;
 import static io.dkron.core.engine.PipelineBench.daily;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.StepReason;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.json.Profile;
 import java.nio.charset.StandardCharsets;
@@ -11,9 +13,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JoinSaveTest {
-    private final RunBench runs = new RunBench();
+    private final VerdictBench pipeline = new VerdictBench();
+    private final RunBench runs = pipeline.days.runs;
 
     @BeforeEach
     void create() {
@@ -26,7 +30,7 @@ class JoinSaveTest {
     }
 
     private String save(String fields) {
-        byte[] json = ("{'name':'report','executor':'shell'," + fields + "}")
+        byte[] json = ("{'name':'report','executor':'shell'," + RunBench.NEAR + "," + fields + "}")
                 .replace('\'', '"')
                 .getBytes(StandardCharsets.UTF_8);
         var job = JobJson.parse(json, JobJson.Reading.of(Profile.V4, any -> false))
@@ -57,8 +61,43 @@ class JoinSaveTest {
         assertThat(save(fields)).contains(answer);
     }
 
+    private List<String> reportsUntil(int day) {
+        return pipeline.during(() -> pipeline.until(day, 12)).stream()
+                .filter(run -> run.startsWith("report"))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJoinThatLosesItsRoundsIsSkippedUntilItsAuthorChooses(boolean hasRun) {
+        String join = "'needs':[{'job':'sales'},{'job':'stock'}]";
+        assertThat(save(join)).isEqualTo("saved");
+        if (hasRun) {
+            assertThat(reportsUntil(2)).containsExactly("report 03-02");
+        }
+        runs.save("stock", "'schedule':'0 0 1,7 * * *'");
+
+        assertThat(reportsUntil(3)).isEmpty();
+        assertThat(pipeline.chains.all().getFirst().state()).isEqualTo(ChainRun.State.INCOMPLETE);
+        assertThat(pipeline.chains.stored.steps(pipeline.chains.all().getFirst()))
+                .anyMatch(step -> step.reason().code().equals(StepReason.NO_ROUND));
+
+        assertThat(save(join + ",'join_newest':true")).isEqualTo("saved");
+        assertThat(reportsUntil(4)).containsExactly("report 03-04");
+    }
+
     @Test
-    void aStoredJoinOfTheNewestRunsStaysOne() {
+    void aJoinKeepsItsRoundsIfAllParentsGetANewInterval() {
+        assertThat(save("'needs':[{'job':'sales'},{'job':'stock'}]")).isEqualTo("saved");
+        pipeline.until(2, 23);
+        runs.save("sales", "'schedule':'0 0 2,14 * * *'");
+        runs.save("stock", "'schedule':'0 0 3,15 * * *'");
+
+        assertThat(reportsUntil(4)).containsExactly("report 03-03", "report 03-03", "report 03-04");
+    }
+
+    @Test
+    void aStoredJoinWithoutRoundsCanStillBeEdited() {
         String join = "'needs':[{'job':'sales'},{'job':'stock'}]";
         assertThat(save(join)).isEqualTo("saved");
         runs.save("stock", "'schedule':'@hourly'");

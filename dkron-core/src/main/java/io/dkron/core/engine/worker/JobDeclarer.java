@@ -1,6 +1,7 @@
 package io.dkron.core.engine.worker;
 
 import io.dkron.core.access.Caller;
+import io.dkron.core.chain.JoinSaveRule;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.StoredKinds;
@@ -223,6 +224,7 @@ public final class JobDeclarer {
                 problems.add(new Problem("", "its parent " + parent + " could not be declared"));
             }
         }
+        problems.addAll(new JoinSaveRule(jobs.graph()).problems(merged));
         return problems.isEmpty()
                 ? saving.refuse(merged, List.of(), Condition.NONE, caller).map(JobDeclarer::text)
                 : Optional.of(text(problems.get(0)));
