@@ -79,7 +79,7 @@ final class ChainRepairCommand extends ApiCommand {
             description = "do not ask; without a terminal it never does")
     private boolean yes;
 
-    @Option(names = "--no-wait", description = "start all days at once, and return")
+    @Option(names = "--no-wait", description = "queue all days, and return")
     private boolean noWait;
 
     ChainRepairCommand(Surroundings surroundings) {

@@ -40,6 +40,7 @@ public record ChainRun(
      * @param rootNumber it relies on the files of the root's run, so it must start before the root's last number exceeds this;
      *     0 if it does not
      * @param timedFrom when the resume began; empty for a repair, to which no {@code chain_timeout} applies
+     * @param inTurn it is one of several days of a repair, so the first job's reruns take turns until it has ended
      */
     public record Resume(
             int count,
@@ -47,8 +48,9 @@ public record ChainRun(
             Optional<JobName> from,
             boolean waiting,
             long rootNumber,
-            Optional<Instant> timedFrom) {
-        public static final Resume NEVER = new Resume(0, false, Optional.empty(), false, 0, Optional.empty());
+            Optional<Instant> timedFrom,
+            boolean inTurn) {
+        public static final Resume NEVER = new Resume(0, false, Optional.empty(), false, 0, Optional.empty(), false);
     }
 
     /**
@@ -187,7 +189,7 @@ public record ChainRun(
                 startedAt,
                 Optional.of(now),
                 State.of(all),
-                new Resume(resumes(), false, Optional.empty(), false, 0, resume.timedFrom()),
+                new Resume(resumes(), false, Optional.empty(), false, 0, resume.timedFrom(), false),
                 all.size());
     }
 
@@ -200,7 +202,14 @@ public record ChainRun(
                 startedAt,
                 Optional.empty(),
                 State.RUNNING,
-                new Resume(resumes() + 1, true, from, true, from.isEmpty() ? resume.rootNumber() : 0, timedFrom),
+                new Resume(
+                        resumes() + 1,
+                        true,
+                        from,
+                        true,
+                        from.isEmpty() ? resume.rootNumber() : 0,
+                        timedFrom,
+                        resume.inTurn()),
                 0);
     }
 
@@ -210,19 +219,49 @@ public record ChainRun(
     }
 
     public ChainRun afterReset() {
-        return withResume(
-                new Resume(resumes(), false, resume.from(), resume.waiting(), resume.rootNumber(), resume.timedFrom()));
+        return withResume(new Resume(
+                resumes(),
+                false,
+                resume.from(),
+                resume.waiting(),
+                resume.rootNumber(),
+                resume.timedFrom(),
+                resume.inTurn()));
     }
 
     /** A run of its resume has started. */
     public ChainRun underWay() {
-        return withResume(new Resume(resumes(), resetting(), resume.from(), false, 0, resume.timedFrom()));
+        return withResume(
+                new Resume(resumes(), resetting(), resume.from(), false, 0, resume.timedFrom(), resume.inTurn()));
     }
 
     /** See {@link Resume#rootNumber}. */
     public ChainRun relyingOnFiles(long rootNumber) {
-        return withResume(
-                new Resume(resumes(), resetting(), resume.from(), resume.waiting(), rootNumber, resume.timedFrom()));
+        return withResume(new Resume(
+                resumes(),
+                resetting(),
+                resume.from(),
+                resume.waiting(),
+                rootNumber,
+                resume.timedFrom(),
+                resume.inTurn()));
+    }
+
+    /** See {@link Resume#inTurn}. */
+    public ChainRun inTurn(boolean inTurn) {
+        return withResume(new Resume(
+                resumes(),
+                resetting(),
+                resume.from(),
+                resume.waiting(),
+                resume.rootNumber(),
+                resume.timedFrom(),
+                inTurn));
+    }
+
+    /** Whether a repair that does one day at a time has to wait for it. */
+    public boolean hasTurn() {
+        return isRerun() && !resume.waiting();
     }
 
     public Optional<WorkUnit> unit() {

@@ -48,6 +48,9 @@ public final class ChainRunJson {
             if (run.resume().waiting()) {
                 json.bool("waiting", true);
             }
+            if (run.resume().inTurn()) {
+                json.bool("in_turn", true);
+            }
             if (origin.rerun()) {
                 json.bool("rerun", true);
             }
@@ -85,7 +88,8 @@ public final class ChainRunJson {
                                 job(in, "from"),
                                 in.bool("waiting", false),
                                 in.integer("root_number", 0, Long.MAX_VALUE, 0),
-                                in.time("timed_from")),
+                                in.time("timed_from"),
+                                in.bool("in_turn", false)),
                         count(in, "steps")));
     }
 

@@ -33,7 +33,8 @@ public final class OutcomeJson {
                     day.unit().write(json.text("kind", "day"));
                     json.text("undone", String.join(" ", day.undone()))
                             .text("others", String.join(" ", day.others()))
-                            .bool("alone", day.afterRunAlone());
+                            .text("start", day.start())
+                            .time("written", day.written());
                 }
                 case ScheduleChange change -> {
                     change.before().write(json.text("kind", "edit").time("written", change.at()));
@@ -112,9 +113,10 @@ public final class OutcomeJson {
                     new DayRecord(
                             job,
                             WorkUnit.read(in).orElseThrow(),
+                            in.text("start", ""),
+                            in.time("written").orElseThrow(),
                             words(in, "undone"),
-                            words(in, "others"),
-                            in.bool("alone", false));
+                            words(in, "others"));
                 default -> outcome(job, in);
             };
         });

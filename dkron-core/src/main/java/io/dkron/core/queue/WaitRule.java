@@ -102,11 +102,12 @@ public final class WaitRule {
         return job.definition().isExclusive() && (hasOpenRun(view, job) || view.hasOrphans(job.name()));
     }
 
-    /** Whether the run would begin or resume a chain run of a root with {@code overlap_scope: chain} that has another one. */
+    /** Whether the run would begin or resume a chain run of a root that has another one, and its scope or a repair forbids that. */
     private static boolean isRootBusy(WaitView view, PendingRun run) {
         return view.awaitedRoot(run)
-                .filter(root -> root.definition().excludesChainRuns())
-                .filter(root -> hasOpenRun(view, root) || view.hasChainRun(root))
+                .filter(root -> root.definition().excludesChainRuns()
+                        ? hasOpenRun(view, root) || view.hasChainRun(root)
+                        : !run.input().runClass().isFresh() && view.isTurnTaken(root))
                 .isPresent();
     }
 

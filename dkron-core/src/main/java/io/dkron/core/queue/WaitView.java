@@ -24,6 +24,9 @@ public interface WaitView {
     /** Whether a chain run of this root is under way. It is only asked of a root with {@code overlap_scope}. */
     boolean hasChainRun(Job root);
 
+    /** Whether a repair does the days of this root one at a time, and one of its reruns is under way. */
+    boolean isTurnTaken(Job root);
+
     /** The period of this instant, for a job with {@code join_period}. */
     Optional<JoinPeriod.Range> period(Job job, Instant at);
 }

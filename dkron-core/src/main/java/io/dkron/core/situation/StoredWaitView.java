@@ -17,11 +17,14 @@ import io.dkron.core.store.StoreException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,8 +38,9 @@ public final class StoredWaitView implements WaitView {
     /**
      * @param awaitedRoots the first jobs of the resumes that have not started a run yet, by the id of their chain run
      * @param heldRoots the first jobs of all other open chain runs
+     * @param turnTaken see {@link #isTurnTaken}
      */
-    private record Locks(Map<String, JobName> awaitedRoots, Set<JobName> heldRoots) {}
+    private record Locks(Map<String, JobName> awaitedRoots, Set<JobName> heldRoots, Set<JobName> turnTaken) {}
 
     private final JobFacts facts;
     private final ChainRunRepository chains;
@@ -95,6 +99,11 @@ public final class StoredWaitView implements WaitView {
         return locks().map(read -> read.heldRoots().contains(root.name())).orElse(true);
     }
 
+    @Override
+    public boolean isTurnTaken(Job root) {
+        return locks().filter(read -> read.turnTaken().contains(root.name())).isPresent();
+    }
+
     private Optional<Locks> locks() {
         if (!read) {
             read = true;
@@ -105,15 +114,25 @@ public final class StoredWaitView implements WaitView {
 
     private Optional<Locks> readLocks() {
         try {
-            Map<Boolean, Map<String, JobName>> byWaiting = chains.list("", 0)
-                    .collect(Collectors.partitioningBy(
-                            open -> open.resume().waiting(), Collectors.toMap(ChainRun::id, this::firstJob)));
-            return Optional.of(new Locks(
-                    byWaiting.get(true), Set.copyOf(byWaiting.get(false).values())));
+            Map<ChainRun, JobName> open = chains.list("", 0).collect(Collectors.toMap(run -> run, this::firstJob));
+            Map<String, JobName> awaited = new HashMap<>();
+            open.forEach((run, root) -> {
+                if (run.resume().waiting()) {
+                    awaited.put(run.id(), root);
+                }
+            });
+            Set<JobName> turnTaken = rootsOf(open, ChainRun::hasTurn);
+            turnTaken.retainAll(rootsOf(open, run -> run.resume().inTurn()));
+            return Optional.of(
+                    new Locks(awaited, rootsOf(open, run -> !run.resume().waiting()), turnTaken));
         } catch (StoreException e) {
             LOG.log(Level.DEBUG, "the chain runs that queued runs may wait for cannot be read", e);
             return Optional.empty();
         }
+    }
+
+    private static Set<JobName> rootsOf(Map<ChainRun, JobName> open, Predicate<ChainRun> wanted) {
+        return open.keySet().stream().filter(wanted).map(open::get).collect(Collectors.toCollection(HashSet::new));
     }
 
     private JobName firstJob(ChainRun run) {

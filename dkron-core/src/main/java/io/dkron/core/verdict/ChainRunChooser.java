@@ -48,7 +48,7 @@ final class ChainRunChooser {
     }
 
     /**
-     * One that began at a first job has all branches. A chain run that deferred the job for an earlier instant has old results.
+     * One that began at a first job has all branches, so only it can complete a changed day. A chain run that deferred the job for an earlier instant has old results.
      *
      * @param chosen whether the repair resumes the chain run with this id already
      */
@@ -70,12 +70,19 @@ final class ChainRunChooser {
                                 .isPresent()
                         && verdicts.of(job, chain.run()).unit().equals(verdict.unit())
                         && fits(chain))
+                .filter(chain -> hasFirstJob(chain)
+                        || chain.run().finishedAt().isEmpty()
+                        || verdicts.changedDays().of(verdict).findAny().isEmpty())
                 .max(Comparator.comparing(
                                 (ChainRunSteps chain) -> chosen.test(chain.run().id()))
-                        .thenComparing(chain -> chain.steps().values().stream().anyMatch(ChainStep::isEntryPoint))
+                        .thenComparing(ChainRunChooser::hasFirstJob)
                         .thenComparing(chain ->
                                 !chain.stepOf(job).orElseThrow().reason().code().equals(StepReason.LATER_INSTANT))
                         .thenComparing(chain -> chain.run().startedAt()));
+    }
+
+    private static boolean hasFirstJob(ChainRunSteps chain) {
+        return chain.steps().values().stream().anyMatch(ChainStep::isEntryPoint);
     }
 
     private boolean fits(ChainRunSteps chain) {

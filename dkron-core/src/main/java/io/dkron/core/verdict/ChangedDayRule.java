@@ -6,6 +6,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.outcome.DayRecord;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -74,7 +75,10 @@ final class ChangedDayRule {
         Job root = verdicts.jobOf(first);
         List<Verdict> steps = stepsOf(first);
         List<Verdict> undone = steps.stream().filter(Verdict::isUndone).toList();
-        if (undone.isEmpty() && !hasLostUndoneStep(root, first.unit())) {
+        if (undone.isEmpty()
+                && recordsOf(root, first.unit())
+                        .filter(day -> day.start().isEmpty() || !hasJoinRunSince(steps, day))
+                        .noneMatch(day -> lacksAny(root, day.undone()))) {
             return Optional.empty();
         }
         boolean isUnderWay = steps.stream()
@@ -100,6 +104,14 @@ final class ChangedDayRule {
             start.add(first);
         }
         return causes.stream().findFirst().map(cause -> new ChangedDay(first, cause, startable(start), isUnderWay));
+    }
+
+    /** Below a join, the repair may have used the chain run of another first job, which leaves this one's records alone. */
+    private boolean hasJoinRunSince(List<Verdict> steps, DayRecord day) {
+        return steps.stream()
+                .filter(step -> firstJobs(step).size() > 1)
+                .flatMap(step -> step.run().stream())
+                .anyMatch(run -> !run.chain().isEmpty() && run.stamp().at().isAfter(day.written()));
     }
 
     /** The topmost of these steps. One that today's conditions would leave out gives way to the step whose result decides that. */
@@ -165,20 +177,36 @@ final class ChangedDayRule {
                 .containsAll(steps);
     }
 
-    /** A first job that was inserted after that day has no run for it, and the record is with the former one. */
+    /** Whether a run has left this job undone since that time. */
+    boolean hasLeftUndone(Job first, WorkUnit unit, Job job, Instant since) {
+        String digest = DayRecord.digestOf(job.state().uid());
+        return keptFor(first, unit).stream()
+                .anyMatch(day -> day.written().isAfter(since) && day.undone().contains(digest));
+    }
+
     private Stream<DayRecord> recordsOf(Job first, WorkUnit unit) {
-        boolean hasRun = verdicts.index()
-                .of(first)
-                .find(unit)
-                .filter(records -> !records.runs.isEmpty())
-                .isPresent();
-        return (hasRun
-                        ? List.of(first)
-                        : verdicts.source().withDescendants(first.name()).reversed())
-                .stream()
-                        .flatMap(job -> Stream.ofNullable(days(job).get(unit.name())))
-                        .limit(1)
-                        .flatMap(List::stream);
+        List<DayRecord> all = keptFor(first, unit);
+        return all.stream().filter(day -> all.stream().noneMatch(later -> later.settles(day)));
+    }
+
+    /** A first job that was inserted after that day has no chain run for it, and the records are with the former one. */
+    private List<DayRecord> keptFor(Job first, WorkUnit unit) {
+        List<DayRecord> found = new ArrayList<>();
+        for (Job job : hasChainRun(first, unit)
+                ? List.of(first)
+                : verdicts.source().withDescendants(first.name()).reversed()) {
+            found.addAll(days(job).getOrDefault(unit.name(), List.of()));
+            if (found.stream().anyMatch(day -> day.start().isEmpty())) {
+                break;
+            }
+        }
+        return found;
+    }
+
+    private boolean hasChainRun(Job first, WorkUnit unit) {
+        return verdicts.index().of(first).find(unit).stream()
+                .flatMap(records -> records.runs.stream())
+                .anyMatch(run -> !run.isAlone());
     }
 
     private Map<String, List<DayRecord>> days(Job job) {

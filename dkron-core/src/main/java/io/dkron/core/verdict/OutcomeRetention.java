@@ -89,7 +89,7 @@ final class OutcomeRetention {
         deleteDoneDays();
     }
 
-    /** The leader deletes the record of a day only if a chain run of this job completes it. Other runs can do so too. */
+    /** The leader writes without reading, so it cannot know which records a day has, or when other runs have completed it. */
     void deleteDoneDays() {
         own.days.values().stream()
                 .flatMap(List::stream)

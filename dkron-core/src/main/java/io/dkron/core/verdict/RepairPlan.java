@@ -38,6 +38,18 @@ public record RepairPlan(
                 backfills.stream().flatMap(range -> range.verdicts().stream()));
     }
 
+    /** Whether it also starts other days of that first job. */
+    boolean hasOtherDays(Resume resume) {
+        JobName root = resume.chain().run().root();
+        return resumes.stream()
+                        .anyMatch(other -> !other.chain()
+                                        .run()
+                                        .id()
+                                        .equals(resume.chain().run().id())
+                                && other.chain().run().root().equals(root))
+                || backfills.stream().anyMatch(range -> range.job().equals(root));
+    }
+
     /**
      * Restarts the jobs of these verdicts in their chain run.
      *

@@ -118,7 +118,8 @@ public record ResumePreparer(VerdictReader verdicts) {
     }
 
     /** @param stored reads the steps of a chain run with their results */
-    public ChainRunRecords prepare(RepairPlan.Resume resume, Function<ChainRun, ChainRunRecords> stored) {
+    public ChainRunRecords prepare(
+            RepairPlan plan, RepairPlan.Resume resume, Function<ChainRun, ChainRunRecords> stored) {
         ChainRun run = resume.chain().run();
         ChainRunRecords records = resume.isNew()
                 ? new ChainRunRecords(run, List.copyOf(resume.chain().steps().values()))
@@ -129,7 +130,7 @@ public record ResumePreparer(VerdictReader verdicts) {
                 resume.jobs(),
                 work -> !own.contains(work.job()) && resume.planned().contains(work)));
         return new ChainRunRecords(
-                prepared.run(),
+                prepared.run().inTurn(plan.hasOtherDays(resume)),
                 prepared.steps(),
                 resume.isNew() ? resume.chain().steps().keySet() : prepared.updated(),
                 prepared.seen(),

@@ -28,14 +28,14 @@ record StalenessRule(OutcomeRecord own, Function<JobName, List<Verdict>> above, 
         STALE
     }
 
-    Freshness decide() {
+    /** @param unused later runs of parents that it does not know */
+    Freshness decide(Stream<OutcomeRecord> unused) {
         Freshness stored = switch (own.reason().code()) {
             case StepReason.OUTDATED -> staleUnlessRestored(own);
             case Verdict.PARENT_EXPIRED -> Freshness.DOUBTFUL;
             default -> Freshness.FRESH;
         };
-        return own.used().stream()
-                .flatMap(this::byParent)
+        return Stream.concat(own.used().stream().flatMap(this::byParent), unused.map(this::staleUnlessRestored))
                 .reduce(stored, BinaryOperator.maxBy(Comparator.naturalOrder()));
     }
 

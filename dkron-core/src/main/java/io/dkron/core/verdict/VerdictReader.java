@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -308,7 +309,8 @@ public final class VerdictReader {
                     backfillsOf(job, unit),
                     index::chainRun,
                     () -> followersRanWithout(job, unit),
-                    () -> hasLostUndoneStep(job, unit),
+                    () -> anyDay(job, unit, changedDays::hasLostUndoneStep),
+                    since -> anyDay(job, unit, (first, day) -> changedDays.hasLeftUndone(first, day, job, since)),
                     () -> joinEdits.isCutOff(job, unit),
                     decision -> index.laterPeriod(own, decision.unit(), decision.chain())
                             .isPresent(),
@@ -323,10 +325,10 @@ public final class VerdictReader {
         }
     }
 
-    private boolean hasLostUndoneStep(Job job, WorkUnit unit) {
+    /** Tests each day of a first job that this work belongs to. */
+    private boolean anyDay(Job job, WorkUnit unit, BiPredicate<Job, WorkUnit> test) {
         return index.of(job).axis.roots().stream()
-                .anyMatch(root -> units.above(root, job, unit).stream()
-                        .anyMatch(day -> changedDays.hasLostUndoneStep(root, day)));
+                .anyMatch(root -> units.above(root, job, unit).stream().anyMatch(day -> test.test(root, day)));
     }
 
     ParentVerdicts parentsOf(Job job, WorkUnit unit) {

@@ -32,6 +32,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
      * @param chains a chain run by its id, if it is kept
      * @param followersRanWithout whether a follower has done that work before it followed the job
      * @param hasLostUndoneStep whether an undone step of that day is gone, so that the job may have its work
+     * @param isLeftUndoneSince whether a run above has left the job undone since a time
      * @param cutOffByJoin see {@link JoinEditRule}
      * @param isForLaterPeriod see {@link OutcomeIndex#laterPeriod}
      *
@@ -49,6 +50,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
             Function<String, Optional<ChainRun>> chains,
             BooleanSupplier followersRanWithout,
             BooleanSupplier hasLostUndoneStep,
+            Predicate<Instant> isLeftUndoneSince,
             BooleanSupplier cutOffByJoin,
             Predicate<OutcomeRecord> isForLaterPeriod,
 
@@ -133,7 +135,8 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
     }
 
     private Verdict ofSuccess(OutcomeRecord run) {
-        StalenessRule.Freshness freshness = new StalenessRule(run, facts.used(), facts.restored()).decide();
+        StalenessRule.Freshness freshness =
+                new StalenessRule(run, facts.used(), facts.restored()).decide(runsOfNewParents(run));
         if (freshness == StalenessRule.Freshness.FRESH || isOff()) {
             String mark = run.mark().isPresent() ? StepReason.MARKED : "";
             return verdict(VerdictState.SUCCESS, run.end().isTolerated() ? StepReason.TOLERATED : mark);
@@ -141,6 +144,19 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
         return freshness == StalenessRule.Freshness.STALE
                 ? verdict(VerdictState.STALE, StepReason.PARENTS)
                 : verdict(VerdictState.UNKNOWN, Verdict.PARENT_EXPIRED);
+    }
+
+    /** The later successes of parents that the job was given after this run. One from before the edit makes no done day undone. */
+    private Stream<OutcomeRecord> runsOfNewParents(OutcomeRecord run) {
+        Instant ended = run.stamp().at();
+        return facts.parents()
+                .all()
+                .filter(parent -> !ParentVerdicts.needsAny(job)
+                        && run.used().stream().noneMatch(used -> used.parent().equals(parent.job())))
+                .flatMap(
+                        parent -> parent.lastEnded().filter(later -> later.end().countsAsSuccess()).stream())
+                .filter(later -> later.stamp().at().isAfter(ended)
+                        && facts.isLeftUndoneSince().test(ended));
     }
 
     /** A handler has failed, and what it handled has been repaired since. */

@@ -24,6 +24,9 @@ final class ModelDay {
     /** The part of it that had started since its inputs last changed. An edit of a condition does not excuse that. */
     private final Set<String> begun = new HashSet<>();
 
+    /** The work that a condition has left out. That holds, whatever is edited, until a step above it runs again. */
+    private final Set<String> untaken = new HashSet<>();
+
     private final Set<String> succeeded = new HashSet<>();
     /** By step, the result of its last process if that succeeded. */
     private final Map<String, String> results = new HashMap<>();
@@ -42,6 +45,7 @@ final class ModelDay {
                 .isTrue();
         undone.add(work);
         begun.add(work);
+        untaken.remove(work);
         for (String parent : pipeline.parents(step)) {
             assertThat(inputs.get(parent))
                     .as("the input of %s of %s from %s", step, date, parent)
@@ -58,6 +62,7 @@ final class ModelDay {
         for (String below : pipeline.below(step)) {
             undone.add(pipeline.workOf(below));
             begun.remove(pipeline.workOf(below));
+            untaken.remove(pipeline.workOf(below));
         }
         if (success) {
             succeeded.add(work);
@@ -71,11 +76,14 @@ final class ModelDay {
 
     /** After a run of this day has ended: today's conditions have judged all work that had not started. */
     void judged() {
-        pipeline.steps().stream()
-                .filter(step -> !pipeline.isNeeded(step, mode))
-                .map(pipeline::workOf)
-                .filter(work -> !begun.contains(work))
-                .forEach(undone::remove);
+        for (String step : pipeline.steps()) {
+            String work = pipeline.workOf(step);
+            boolean isLeftOut = !pipeline.isNeeded(step, mode)
+                    || pipeline.parents(step).stream().map(pipeline::workOf).anyMatch(untaken::contains);
+            if (isLeftOut && !begun.contains(work) && undone.remove(work)) {
+                untaken.add(work);
+            }
+        }
     }
 
     /** A person has chosen to run this day by today's steps, or has given the rest of it up. */

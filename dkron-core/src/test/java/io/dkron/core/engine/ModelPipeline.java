@@ -37,6 +37,7 @@ final class ModelPipeline {
     private static final String ANY = "";
 
     final boolean sharesFiles;
+    boolean hasEditedCondition;
 
     private final Random random;
     private final RunBench runs;
@@ -143,6 +144,7 @@ final class ModelPipeline {
                 }
             }
             case CONDITION -> {
+                hasEditedCondition = true;
                 steps.get(step).put(parents(step).iterator().next(), any(List.of(ANY, "full", "delta")));
                 save(step);
             }

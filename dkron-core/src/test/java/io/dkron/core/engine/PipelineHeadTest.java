@@ -17,6 +17,8 @@ import io.dkron.core.verdict.RepairPlan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -232,6 +234,85 @@ class PipelineHeadTest {
         bench.delete("p-load", false);
 
         assertThat(plan(2, 2).changed()).hasSize(isRepairedBefore ? 0 : 1);
+    }
+
+    private void rename(String step, String parent) {
+        runs.save(step + "2", OWNED, "'parent_job':'" + parent + "'");
+        assertThat(bench.delete(step, false).done()).isTrue();
+    }
+
+    /** Asserts that the day asks where to start, and that it is done after the offered start. Returns what has run. */
+    private List<String> repairAsOffered(String... jobs) {
+        Supplier<RepairPlan> plain = () -> pipeline.planDays(List.of(jobs), 2, 2, Caller.SYSTEM, Set.of());
+        assertThat(plain.get().starts()).isEmpty();
+        assertThat(plain.get().changed()).hasSize(1);
+        Set<String> start = plain.get().changed().getFirst().start().stream()
+                .map(step -> step.job().value())
+                .collect(Collectors.toSet());
+        List<String> ran =
+                pipeline.during(() -> pipeline.commands(pipeline.planDays(List.of(jobs), 2, 2, Caller.SYSTEM, start))
+                        .forEach(Runnable::run));
+        assertThat(plain.get().changed()).isEmpty();
+        assertThat(plain.get().starts()).isEmpty();
+        return ran;
+    }
+
+    @Test
+    void aSecondRunAloneDoesNotHideWhatTheFirstHasLeftUndone() {
+        create(daily(2));
+        runs.save("p-rates", OWNED, "'parent_job':'p'");
+        runs.save("p-send", OWNED, "'parent_job':'p-rates'");
+        pipeline.until(2, 12);
+        pipeline.rerun("p-fetch", 2, true);
+        rename("p-load", "p-fetch");
+        pipeline.rerun("p-rates", 2, true);
+        pipeline.maintain(Long.MAX_VALUE);
+
+        assertThat(repairAsOffered("p", "p-fetch", "p-rates", "p-load2", "p-send"))
+                .containsExactlyInAnyOrder("p-load2 03-02", "p-send 03-02");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"p-fetch", "p-load"})
+    void renamingAStepThatFailedInARerunDoesNotCompleteItsDay(String rerun) {
+        create(daily(2));
+        pipeline.until(2, 12);
+        pipeline.days.failing.add("p-load 03-02");
+        pipeline.rerun(rerun, 2, false);
+
+        rename("p-load", "p-fetch");
+
+        assertThat(repairAsOffered("p", "p-fetch", "p-load2")).containsExactly("p-load2 03-02");
+    }
+
+    @Test
+    void renamingAStepThatRanAloneDoesNotMakeItsFollowersCurrent() {
+        create(daily(2));
+        pipeline.until(2, 12);
+        pipeline.rerun("p-fetch", 2, true);
+
+        runs.save("p-fetch2", OWNED, "'parent_job':'p'");
+        runs.save("p-load", OWNED, "'parent_job':'p-fetch2'");
+        bench.delete("p-fetch", false);
+
+        assertThat(repairAsOffered("p", "p-fetch2", "p-load")).containsExactly("p-fetch2 03-02", "p-load 03-02");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'join_period':'day'", "'retries':0"})
+    void renamingAStaleStepBelowAJoinOfTwoPipelinesDoesNotCompleteItsDay(String join) {
+        create(daily(2));
+        runs.save("rates", daily(3));
+        pipeline.withoutResult.addAll(List.of("p-load", "rates"));
+        runs.save("sum", "'needs':[{'job':'p-load'},{'job':'rates'}]", join);
+        runs.save("mail", "'parent_job':'sum'");
+        pipeline.until(2, 12);
+        pipeline.rerun("sum", 2, true);
+
+        rename("mail", "sum");
+
+        assertThat(repairAsOffered("p", "rates", "p-fetch", "p-load", "sum", "mail2"))
+                .containsExactly("mail2 03-02");
     }
 
     @Test

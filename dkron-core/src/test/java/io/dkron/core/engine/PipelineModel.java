@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.situation.ChainRunExplainer;
 import io.dkron.core.verdict.RepairPlan;
@@ -75,13 +76,14 @@ final class PipelineModel {
 
     private void actAtRandom() {
         int day = pipeline.any(List.copyOf(days.keySet()));
-        switch (random.nextInt(10)) {
+        switch (random.nextInt(12)) {
             case 0 -> passDay();
             case 1 -> product.days.runs.restart();
             case 2 -> expireChainRuns();
             case 3 -> product.maintain(Long.MAX_VALUE);
             case 4, 7 -> backfill(day);
             case 5, 6 -> resume(day);
+            case 10, 11 -> runFirstStep(day, random.nextBoolean());
             default -> repair(day, random.nextBoolean() ? advice(day) : Set.of());
         }
         days.keySet().forEach(this::readsAsDone);
@@ -110,6 +112,14 @@ final class PipelineModel {
         log.add((isRetry ? "retry " : "backfill ") + day);
         product.backfill(pipeline.first(), day, day, "'chain':true" + (isRetry ? ",'only':'failed'" : ""));
         finish(day, Set.of(pipeline.first()));
+    }
+
+    /** Any other step would lack its inputs, and is refused. */
+    private void runFirstStep(int day, boolean alone) {
+        String step = pipeline.steps().getFirst();
+        log.add("run " + step + " for " + day + (alone ? " alone" : ""));
+        product.request(step, RunInput.NONE.withAt(march(day, 12)).withAlone(alone));
+        finish(day, Set.of(step));
     }
 
     private void resume(int day) {
@@ -159,7 +169,9 @@ final class PipelineModel {
     /** As the command does, it plans again: a branch that an edit has made needed is found when the chain run ends. */
     private void complete(int day) {
         repair(day, advice(day));
-        repair(day, Set.of());
+        if (pipeline.hasEditedCondition) {
+            repair(day, Set.of());
+        }
         assertThat(readsAsDone(day)).as("day %d is done after one repair", day).isTrue();
         assertThat(plan(day, Set.of()).starts())
                 .as("what a further repair starts")

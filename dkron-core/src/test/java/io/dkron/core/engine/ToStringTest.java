@@ -61,7 +61,7 @@ class ToStringTest {
             Origin.login Poll.cancelling Poll.running Processed.errors ReadOutput.run StepReason.code Subject.headline
             Used.token WorkerRequest.app WorkerRequest.worker Follow.after KeyQuota.holder Notified.backlog
              SuspensionHolds.scope NotRepeatable.execution StepReason.note
-            StartBackfill.continues Deployment.taskMethods ShownFailures.origin DayRecord.undone DayRecord.others
+            StartBackfill.continues Deployment.taskMethods ShownFailures.origin DayRecord.start DayRecord.undone DayRecord.others
             """.split("\\s+"));
 
     private static final JobDefinition JOB = Bench.manual("a")

@@ -256,7 +256,7 @@ final class VerdictBench {
         List<Runnable> commands = new ArrayList<>();
         commands.add(() -> holdJoins(Caller.SYSTEM, plan.startedJobs()));
         for (RepairPlan.Resume resume : plan.resumes()) {
-            ChainRunRecords records = preparer.prepare(resume, chains.stored::records);
+            ChainRunRecords records = preparer.prepare(plan, resume, chains.stored::records);
             commands.add(() -> assertThat(resume(records, Optional.empty())).isInstanceOf(Outcome.Done.class));
         }
         plan.backfills()

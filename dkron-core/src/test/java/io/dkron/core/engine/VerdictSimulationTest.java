@@ -233,7 +233,7 @@ class VerdictSimulationTest {
         UUID hold = new UUID(0, actions.size());
         starts.add((now, request) -> new Event.HoldJoins(now, request, hold, plan.startedJobs()));
         for (RepairPlan.Resume resume : plan.resumes()) {
-            ChainRunRecords records = new ResumePreparer(verdicts).prepare(resume, reader.chains()::records);
+            ChainRunRecords records = new ResumePreparer(verdicts).prepare(plan, resume, reader.chains()::records);
             starts.add((now, request) -> new Event.ResumeChainRun(now, request, records));
         }
         plan.backfills().forEach(range -> starts.add(backfill(range.job().value(), range.request(), range.instants())));

@@ -562,8 +562,12 @@ class VerdictTest {
         });
 
         assertThat(ran).filteredOn(run -> run.endsWith("03-03")).hasSize(runs);
-        assertThat(pipeline.verdict("left", 3).state())
-                .isEqualTo(withResults ? VerdictState.STALE : VerdictState.SUCCESS);
+        assertThat(pipeline.processes)
+                .filteredOn(
+                        process -> process.job().equals("left") && process.day().equals("03-03"))
+                .last()
+                .matches(process -> process.inputs().containsKey("extract") == withResults, "has the results");
+        assertThat(pipeline.verdict("left", 3).state()).isEqualTo(VerdictState.SUCCESS);
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.JobName;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,9 @@ public final class ChainLocks {
     private final Map<String, Chain> byId = new HashMap<>();
     private final Map<JobName, Map<String, Chain>> byRoot = new HashMap<>();
 
+    /** The ids of those that are {@link ChainRun.Resume#inTurn in turn}. There are few, and mostly none. */
+    private final Set<String> inTurn = new HashSet<>();
+
     /** @param onChange is told the root */
     ChainLocks(Jobs jobs, Consumer<JobName> onChange) {
         this.jobs = jobs;
@@ -45,17 +49,37 @@ public final class ChainLocks {
         Chain chain = new Chain(run, root, active);
         byId.put(run.id(), chain);
         byRoot.computeIfAbsent(root, any -> new TreeMap<>()).put(run.id(), chain);
-        scoped(root).ifPresent(any -> onChange.accept(root));
+        if (run.resume().inTurn()) {
+            inTurn.add(run.id());
+        }
+        changed(root, false);
     }
 
     public void remove(ChainRun run) {
-        Optional.ofNullable(byId.remove(run.id())).map(Chain::root).ifPresent(root -> {
+        Optional.ofNullable(byId.get(run.id())).map(Chain::root).ifPresent(root -> {
+            byId.remove(run.id());
             byRoot.computeIfPresent(root, (any, own) -> {
                 own.remove(run.id());
                 return own.isEmpty() ? null : own;
             });
-            scoped(root).ifPresent(any -> onChange.accept(root));
+            changed(root, inTurn.remove(run.id()));
         });
+    }
+
+    private void changed(JobName root, boolean wasInTurn) {
+        if (wasInTurn || scoped(root).isPresent() || takesTurns(root)) {
+            onChange.accept(root);
+        }
+    }
+
+    /** Whether the reruns of this root wait for each other, as a repair of several days is under way. */
+    public boolean takesTurns(JobName root) {
+        return !inTurn.isEmpty()
+                && of(root).anyMatch(chain -> inTurn.contains(chain.run().id()));
+    }
+
+    boolean isTurnTaken(JobName root) {
+        return takesTurns(root) && of(root).anyMatch(chain -> chain.run().hasTurn());
     }
 
     private Optional<JobEntry> scoped(JobName root) {

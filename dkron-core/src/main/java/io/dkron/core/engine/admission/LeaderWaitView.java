@@ -70,6 +70,11 @@ record LeaderWaitView(Jobs all, Placement placement, ChainLocks locks) implement
     }
 
     @Override
+    public boolean isTurnTaken(Job root) {
+        return locks.isTurnTaken(root.name());
+    }
+
+    @Override
     public Optional<JoinPeriod.Range> period(Job job, Instant at) {
         return all.graph().period(job, at);
     }

@@ -38,7 +38,7 @@ record JoinStarter(Jobs jobs, PeriodRegistry periods, OpenChainRuns chains, Join
         }
         boolean isRerun = arrival.run().isRerun();
         JobName first = arrival.chain().firstJob();
-        boolean scoped = isScoped(first);
+        boolean scoped = isScoped(first) || (isRerun && chains.takesTurns(first));
         List<OpenChainRun> pending = pending(arrival, counts);
         if ((isRerun && holds.isHeld(arrival.job().name()))
                 || (moreToCome && !scoped)

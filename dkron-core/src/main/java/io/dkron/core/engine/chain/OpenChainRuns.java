@@ -14,6 +14,7 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
@@ -176,6 +177,11 @@ final class OpenChainRuns {
 
     private static boolean isNewTo(ChainRun run, JobEntry entry) {
         return run.resumes() > 0 && entry.state().anchor().isAfter(run.startedAt());
+    }
+
+    /** See {@link ChainLocks#takesTurns}. */
+    boolean takesTurns(JobName root) {
+        return locks.takesTurns(root);
     }
 
     boolean hasHeldSteps() {

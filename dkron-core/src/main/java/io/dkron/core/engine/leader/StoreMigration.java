@@ -92,13 +92,17 @@ final class StoreMigration {
                     List<ChainStep> steps = chains.steps(run)
                             .filter(step -> uids.contains(step.uid()))
                             .toList();
-                    steps.stream()
-                            .filter(step -> step.job().equals(run.root()))
-                            .forEach(root -> DayRecord.of(run, run.unit().orElseThrow(), steps)
-                                    .ifPresent(day -> packer.put(
-                                            StoredKinds.OUTCOMES.key(
-                                                    layout.keys(), OutcomeEntry.prefixOf(root.uid()) + day.key()),
-                                            StoredKinds.OUTCOMES.write(day))));
+                    steps.stream().filter(step -> step.job().equals(run.root())).forEach(root -> {
+                        DayRecord day = DayRecord.of(
+                                run.root(),
+                                run.unit().orElseThrow(),
+                                "",
+                                run.finishedAt().orElseThrow(),
+                                steps);
+                        packer.put(
+                                StoredKinds.OUTCOMES.key(layout.keys(), OutcomeEntry.prefixOf(root.uid()) + day.key()),
+                                StoredKinds.OUTCOMES.write(day));
+                    });
                 });
     }
 }

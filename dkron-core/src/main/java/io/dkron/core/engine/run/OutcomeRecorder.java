@@ -4,6 +4,7 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.OutcomePosition;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.commit.Writes;
@@ -17,7 +18,7 @@ import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.UsedRun;
 import io.dkron.core.execution.WorkUnit;
-import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.outcome.DayRecord;
@@ -29,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -112,10 +114,9 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
         }
         // An older leader started it, and noted nothing of its parents.
         put(entry, first.input().unit().isPresent() ? outcome : outcome.withUsed(earlierRuns(entry, group.number())));
-        if (run instanceof RunOutcome.Succeeded
-                && first.input().alone()
-                && !jobs.childrenOf(entry.name()).isEmpty()) {
-            ranAlone(entry, unit);
+        if (first.input().chain().isEmpty()
+                && (unit.hasDefaults() || first.input().rerun())) {
+            ranAlone(entry, unit, run instanceof RunOutcome.Succeeded);
         }
     }
 
@@ -154,37 +155,66 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
                         chain, step, step.unit().orElseThrow(), entry.state().lastNumber(), stamp()));
     }
 
-    /** Stores which steps the day had if the chain run has left work undone, and otherwise deletes that record. */
+    /** Stores what the chain run has left undone of its day. */
     public void chainEnded(JobEntry root, ChainRun run, WorkUnit unit, Collection<ChainStep> steps) {
-        String prefix = OutcomeEntry.prefixOf(root.state().uid());
-        Optional<DayRecord> day = DayRecord.of(run, unit, steps);
-        if (day.isPresent()) {
-            putDay(root, day.get());
-        } else if (run.isRerun()
-                || isSince(root.state().lastUndone(), unit)) { // so a healthy pipeline writes no further key
-            writes.delete(StoredKinds.OUTCOMES, prefix + DayRecord.keyOf(unit, false));
-            writes.delete(StoredKinds.OUTCOMES, prefix + DayRecord.keyOf(unit, true));
+        JobEntry first = firstJobOf(root);
+        String start = first == root ? "" : DayRecord.digestOf(root.state().uid());
+        putDay(
+                first,
+                DayRecord.of(
+                        first.name(),
+                        dayOf(first, unit),
+                        start,
+                        run.finishedAt().orElseThrow(),
+                        steps),
+                run.isRerun());
+    }
+
+    /** The jobs below it are stale now. It is listed with them, since they no longer read as stale once it is deleted. */
+    private void ranAlone(JobEntry entry, WorkUnit unit, boolean success) {
+        Set<JobName> steps = Lineage.reachable(List.of(entry.name()), jobs::childrenOf);
+        if (steps.size() > 1 || entry.definition().hasParents()) {
+            JobEntry first = firstJobOf(entry);
+            String start = DayRecord.digestOf(entry.state().uid());
+            Stream<String> undone = success && steps.size() == 1
+                    ? Stream.empty()
+                    : steps.stream()
+                            .flatMap(name -> jobs.find(name).stream())
+                            .map(each -> each.state().uid());
+            putDay(first, DayRecord.of(first.name(), dayOf(first, unit), start, now, undone), false);
         }
     }
 
-    /** Its followers are stale now, which only their own outcomes would tell. A join of several first jobs has days of its own. */
-    private void ranAlone(JobEntry entry, WorkUnit unit) {
-        List<Job> roots = jobs.graph().roots(entry.name());
-        if (roots.size() == 1 && unit.span().isEmpty() && !unit.isBesideSchedule() && !unit.isRequested()) {
-            Stream<String> followers = Lineage.reachable(jobs.childrenOf(entry.name()), jobs::childrenOf).stream()
-                    .flatMap(name -> jobs.find(name).stream())
-                    .map(each -> each.state().uid());
-            putDay(
-                    jobs.find(roots.getFirst().name()).orElseThrow(),
-                    DayRecord.ofRunAlone(roots.getFirst().name(), unit, followers));
-        }
+    private JobEntry firstJobOf(JobEntry step) {
+        return jobs.graph().roots(step.name()).stream()
+                .findFirst()
+                .flatMap(job -> jobs.find(job.name()))
+                .orElse(step);
     }
 
-    private void putDay(JobEntry root, DayRecord day) {
-        String name = OutcomeEntry.prefixOf(root.state().uid()) + day.key();
-        writes.put(StoredKinds.OUTCOMES, name, day);
-        maintenance.written(name);
-        noteUndone(root, day.unit().at());
+    /** A join of a period is a step of the last day in that period. */
+    private WorkUnit dayOf(JobEntry first, WorkUnit unit) {
+        UnitNamer namer = jobs.namer();
+        return unit.span().isEmpty()
+                ? unit
+                : namer.ofTime(first.job(), namer.axisOf(first.job()), unit.at())
+                        .withVariant(unit.variant());
+    }
+
+    /** @param isRerun its day may have a record from the migration, which the first job does not know of */
+    private void putDay(JobEntry first, DayRecord day, boolean isRerun) {
+        String name = OutcomeEntry.prefixOf(first.state().uid()) + day.key();
+        boolean mayHaveRecords =
+                isSince(first.state().lastUndone(), day.unit()); // so a healthy pipeline writes no further key
+        if (!day.undone().isEmpty() || (mayHaveRecords && day.start().isEmpty())) {
+            writes.put(StoredKinds.OUTCOMES, name, day);
+            maintenance.written(name);
+        } else if (mayHaveRecords || isRerun) {
+            writes.delete(StoredKinds.OUTCOMES, name);
+        }
+        if (!day.undone().isEmpty()) {
+            noteUndone(first, day.unit().at());
+        }
     }
 
     /** Whether a record of that time can be one of this unit. */

@@ -36,7 +36,7 @@ public record RepairService(ChainRunService chains, BackfillService backfills) {
                 request.lateOnArrival() ? request.until() : request.until().plus(TIME_PER_START.multipliedBy(count));
         List<Start> starts = new ArrayList<>();
         for (RepairPlan.Resume resume : plan.resumes()) {
-            ChainRunRecords records = new ResumePreparer(verdicts).prepare(resume, chains.stored()::records);
+            ChainRunRecords records = new ResumePreparer(verdicts).prepare(plan, resume, chains.stored()::records);
             Request own = request.part(request.id() + "/" + starts.size(), until);
             starts.add(new Start(resume.verdicts(), () -> chains.resume(own, records, Optional.empty())));
         }
