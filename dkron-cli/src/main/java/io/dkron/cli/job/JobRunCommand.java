@@ -6,6 +6,7 @@ import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.When;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.json.Json;
 import io.dkron.core.time.GoDuration;
@@ -26,7 +27,8 @@ import picocli.CommandLine.Parameters;
         name = "run",
         description = {
             "Run a job or a pipeline now, and wait until it has ended on every node.",
-            "Exits with 0 if it succeeded on all nodes, with 1 otherwise."
+            "Exits with 0 if it succeeded on all nodes, with 1 otherwise.",
+            "For a pipeline or one of its steps, it waits for the chain run, and exits with 0 only if that succeeds."
         })
 final class JobRunCommand extends ApiCommand {
     @Parameters(paramLabel = "<job>")
@@ -103,12 +105,18 @@ final class JobRunCommand extends ApiCommand {
             return followChain(api, runs, started.get(), longest.map(from::plus));
         }
         int exit = follow(runs, started.get(), from, longest, ephemeral);
-        boolean hasFollowers = chain
+        boolean hasFollowers = (chain || (isStep(job) && !options.alone()))
                 && api.find(Call.get(Call.job(name, "")))
                         .filter(found -> !Fields.strings(found.object(), "dependent_jobs")
                                 .isEmpty())
                         .isPresent();
         return hasFollowers ? followChain(api, runs, started.get(), longest.map(from::plus)) : exit;
+    }
+
+    /** A step is judged by its chain run, like its head. Its own success could hide that a join below it was left out. */
+    private boolean isStep(Map<String, Object> job) {
+        String pipeline = Fields.texts(job, "metadata").get(PipelineHead.KEY);
+        return pipeline != null && PipelineHead.isStepName(name, pipeline);
     }
 
     private void say(String line) {

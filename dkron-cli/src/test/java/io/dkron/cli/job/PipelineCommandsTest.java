@@ -15,6 +15,31 @@ class PipelineCommandsTest extends CommandTest {
         }
     }
 
+    /** The responses to a manual run of the step {@code p-a}, which succeeds. */
+    private void answerRunOfStep() {
+        String job = "{'name':'p-a','metadata':{'dkron_pipeline':'p'},'dependent_jobs':['p-join'],"
+                + "'recent':[{'group':'7','status':'success'}]}";
+        String runs = "[{'id':'7-n','group':7,'attempt':1,'state':'success','success':true,'chain_run':'c'}]";
+        server.answerNext(202, job.replace('\'', '"'), "Dkron-Execution-Group", "7");
+        answer(job, runs, job, job, runs);
+    }
+
+    @Test
+    void aRunOfAStepFailsIfItsChainRunIsIncomplete() {
+        answerRunOfStep();
+        answer("{'state':'incomplete','jobs':[{'name':'p-join','state':'not_reached','message':'p-b is missing'}]}");
+
+        assertThat(dkron("job", "run", "p-a").ends(1).out())
+                .contains("p-join: not reached (p-b is missing)", "chain run c: incomplete");
+    }
+
+    @Test
+    void aStepThatRunsAloneWaitsForNoChainRun() {
+        answerRunOfStep();
+
+        assertThat(dkron("job", "run", "p-a", "--alone").ends(0).out()).doesNotContain("chain run");
+    }
+
     @Test
     void aResumeCanBeginAtAStep() {
         answer("{}", "{'state':'success'}");
