@@ -38,8 +38,8 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
             jobs(run).stream()
                     .filter(job ->
                             !UNFINISHED.contains(Fields.text(job, "state")) || (isHeldUp(job) && !heldUp.add(job)))
-                    .filter(job -> printed.add(Fields.text(job, "name") + " " + outcome(job)))
-                    .forEach(this::print);
+                    .filter(job -> printed.add(Fields.text(job, "name") + " " + outcome(job, "")))
+                    .forEach(job -> print(id, job));
             String state = Fields.text(run, "state");
             if (!state.equals("running")
                     || deadline.filter(surroundings.clock().instant()::isAfter).isPresent()) {
@@ -57,8 +57,21 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
         return job.containsKey("message") && !Fields.text(job, "state").equals("waiting");
     }
 
-    private void print(Map<String, Object> job) {
-        String line = Safe.text(Fields.text(job, "name") + ": " + outcome(job));
+    /** Such as {@code " in attempt 2"}; empty text unless the step has ended after a retry. Only its executions tell. */
+    private String lastAttempt(String id, Map<String, Object> job) {
+        if (took(job).isEmpty()) {
+            return "";
+        }
+        int last = api.find(Call.get(path(id) + "/steps/" + Call.encoded(Fields.text(job, "name")))).stream()
+                .flatMap(step -> Fields.objects(Fields.list(step.object(), "executions")).stream())
+                .mapToInt(execution -> Integer.parseInt(Fields.number(execution, "attempt")))
+                .max()
+                .orElse(1);
+        return last > 1 ? " in attempt " + last : "";
+    }
+
+    private void print(String id, Map<String, Object> job) {
+        String line = Safe.text(Fields.text(job, "name") + ": " + outcome(job, lastAttempt(id, job)));
         out.println(
                 switch (Fields.text(job, "state")) {
                     case "success" ->
@@ -85,12 +98,13 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
     }
 
     /** Such as {@code success, 2s} or {@code not reached (its condition on load was not met)}. */
-    private static String outcome(Map<String, Object> job) {
+    private static String outcome(Map<String, Object> job, String attempt) {
         if (isStartedHead(job)) {
             return state(job);
         }
         String message = Fields.text(job, "message");
         return state(job)
+                + attempt
                 + took(job).map(time -> ", " + time).orElse("")
                 + (message.isEmpty() ? "" : " (" + message + ")");
     }

@@ -41,6 +41,22 @@ class PipelineCommandsTest extends CommandTest {
     }
 
     @Test
+    void eachStepThatWasRetriedNamesItsLastAttempt() {
+        String step =
+                "{'name':'%s','state':'%s','started_at':'2026-01-02T03:00:00Z','finished_at':'2026-01-02T03:00:02Z'}";
+        answer(
+                "{}",
+                "{'state':'failed','jobs':[" + step.formatted("a", "success") + "," + step.formatted("b", "failed")
+                        + "]}",
+                "{'executions':[{'attempt':1}]}",
+                "{'executions':[{'attempt':1},{'attempt':2}]}");
+
+        assertThat(dkron("chain", "resume", "c").ends(1).out().lines())
+                .startsWith("a: success, 2.0s", "b: failed in attempt 2, 2.0s");
+        assertThat(server.asked()).endsWith("GET /v1/chain-runs/c/steps/a", "GET /v1/chain-runs/c/steps/b");
+    }
+
+    @Test
     void aResumeCanBeginAtAStep() {
         answer("{}", "{'state':'success'}");
         dkron("chain", "resume", "c", "--from", "load").ends(0);
