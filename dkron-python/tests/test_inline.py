@@ -38,6 +38,20 @@ def test_options_become_job_fields(app):
     ]
 
 
+def test_a_join_says_how_its_parents_are_paired(app: dkron.App) -> None:
+    @app.job("0 0 3 * * *")
+    def rates() -> None: ...
+
+    @app.job(needs=[rates, "tills"], round_starts_with=rates)
+    def books() -> None: ...
+
+    @app.job(needs=[rates, "inbox"], join_newest=True)
+    def digest() -> None: ...
+
+    assert books.declaration["round_starts_with"] == "shop-rates"
+    assert digest.declaration["join_newest"] is True
+
+
 def test_a_declaration_that_cannot_work_is_refused_at_once(app):
     def generator():
         yield

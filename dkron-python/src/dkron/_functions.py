@@ -86,7 +86,7 @@ def declaration(app: str, name: str, fields: Mapping[str, object]) -> Json:
             raise TypeError(f"{name}: {field} is an option of Celery; use {_CELERY_OPTIONS[field]}")
         if value is None:
             continue
-        if field == "parent_job":
+        if field in ("parent_job", "round_starts_with"):
             value = full_name(app, value)
         elif field == "needs":
             entries = value if isinstance(value, list | tuple) else [value]

@@ -29,7 +29,8 @@ final class DeploymentReader {
             schedule timezone starts_at expires_at jitter disabled exclude only on_excluded every_weeks
             concurrency overlap overlap_scope queue_limit queue_timeout misfire misfire_limit misfire_grace lost_after
             timeout retries retry_delay retry_max_delay retry_backoff retry_jitter retry_on on_lost suspend_after notify_on
-            expect params join join_period round_starts_with parent_job needs pools keep tasks when allow_failure chain_timeout
+            expect params join join_period join_newest round_starts_with parent_job needs when allow_failure chain_timeout
+            pools keep tasks
             """.split("\\s+"));
 
     private static final int DIGEST_BYTES = 16;
