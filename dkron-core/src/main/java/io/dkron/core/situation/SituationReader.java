@@ -71,7 +71,27 @@ public final class SituationReader {
 
     /** As {@link #of}, with causes that are too costly for a list of jobs. */
     public Situation inDetail(Job job) {
-        return of(job, new KubernetesExplainer(archive).addCauses(job, reasons(job)));
+        List<SituationReason> reasons = new KubernetesExplainer(archive).addCauses(job, reasons(job));
+        try {
+            return of(job, withGaps(job, reasons, gaps -> gaps.ofRecentPeriods(job)));
+        } catch (StoreException e) {
+            archive.unavailable(e);
+            return of(job, reasons); // still true, only without these causes
+        }
+    }
+
+    /** They come after the first reason, so that a job has the same state here as in the list. */
+    private List<SituationReason> withGaps(
+            Job job, List<SituationReason> reasons, Function<PeriodGapExplainer, List<SituationReason>> gaps) {
+        if (!PeriodGapExplainer.appliesTo(job)) {
+            return reasons;
+        }
+        List<SituationReason> all = new ArrayList<>(reasons);
+        all.addAll(
+                1,
+                gaps.apply(new PeriodGapExplainer(
+                        facts, times, facts.verdicts(archive, waits.queued(job)).reader())));
+        return all;
     }
 
     private Situation of(Job job, List<SituationReason> reasons) {
@@ -213,6 +233,7 @@ public final class SituationReader {
                         archive,
                         facts.verdicts(archive, waits.queued(job)).reader())
                 .explain(job, at);
-        return new KubernetesExplainer(archive).addCauses(job, reasons);
+        return withGaps(
+                job, new KubernetesExplainer(archive).addCauses(job, reasons), gaps -> gaps.ofPeriodAt(job, at));
     }
 }

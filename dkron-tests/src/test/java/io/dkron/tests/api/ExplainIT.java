@@ -315,6 +315,34 @@ class ExplainIT {
     }
 
     @Test
+    void aDailyJoinNamesTheFailedHourThatHoldsItBackUntilItsAdviceIsFollowed() throws IOException {
+        Instant five = Instant.now().truncatedTo(ChronoUnit.DAYS).minus(Duration.ofHours(19)); // yesterday
+        Path broken = Files.createFile(folder.resolve("broken"));
+        Instant midnight =
+                five.plus(Duration.ofHours(19)); // its schedule ends there, so that no run of today gets in the way
+        save(
+                "why-secret",
+                "test ! -e " + broken,
+                "'schedule':'0 0 * * * *','timezone':'UTC','expires_at':'" + midnight + "'");
+        save("why-daily", "true", "'parent_job':'why-secret','join_period':'day'");
+        runPipeline("{'at':'" + five + "'}");
+
+        assertThat(explain("why-daily", "").path("reasons").toString())
+                .contains(
+                        "held back: why-secret failed for " + five.toString().substring(0, 10) + " 05:00 UTC",
+                        "dkron chain repair why-daily --from " + five + " --to " + five);
+
+        Files.delete(broken);
+        send("POST", "jobs/why-daily/repairs", "{'from':'" + five + "','to':'" + five + "'}");
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(explain("why-secret", "?at=" + five)
+                                .path("state")
+                                .asText())
+                        .isEqualTo("success"));
+        assertThat(explain("why-daily", "").toString()).doesNotContain("held back");
+    }
+
+    @Test
     void anEditThatSkipsTheRunOfADayWarnsAndIsAccepted() {
         int offset = OffsetDateTime.now(ZoneOffset.UTC).getHour() - 12; // so that it is about noon
         String zone = "'timezone':'Etc/GMT%+d'".formatted(offset);
