@@ -4,6 +4,7 @@ import io.dkron.cli.client.Fields;
 import io.dkron.cli.file.JobParents;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.When;
+import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.job.WorkerTarget;
 import java.time.Instant;
 import java.util.List;
@@ -42,7 +43,9 @@ public final class JobText {
             return state;
         }
         // A run that waits for a retry or a node has the status running, which is no result.
-        return Safe.text(state.replace('_', ' ')) + (status.equals("running") ? "" : " (" + result + ")");
+        // A head without a status says nothing about its steps, which can be older.
+        boolean hasResult = !status.equals("running") && !(status.isEmpty() && SafeDefaults.isHead(job));
+        return Safe.text(state.replace('_', ' ')) + (hasResult ? " (" + result + ")" : "");
     }
 
     /** What holds the job back, also beside a run that is under way; empty if nothing does. */

@@ -130,6 +130,14 @@ class JobCommandsTest extends CommandTest {
     }
 
     @Test
+    void aDisabledHeadDoesNotClaimThatItsPipelineNeverRan() {
+        answer(
+                "[{'name':'p','executor':'pipeline','metadata':{'dkron_pipeline':'p'},'situation':{'state':'disabled'}}]");
+
+        assertThat(dkron("job", "list").ends(0).out()).contains("disabled").doesNotContain("never ran");
+    }
+
+    @Test
     void listIsATableForPeople() {
         server.recent("backup", "{\"group\":\"1\",\"status\":\"success\"}", "{\"group\":\"2\",\"status\":\"failed\"}");
         Result result = dkron("job", "list").ends(0);

@@ -13,7 +13,9 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.Lineage;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.job.RecentGroup;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.maintenance.MaintenanceWindow;
@@ -21,6 +23,7 @@ import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.queue.DropReason;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -59,6 +62,40 @@ record OutcomeExplainer(JobFacts facts, TimeFormatter times) {
                                         : "Read its output: dkron job logs " + MessageText.argument(job.name())
                                                 + last.map(run -> " " + run.group())
                                                         .orElse("")));
+    }
+
+    /**
+     * A head that was added to a stored pipeline has no run of its own, although the pipeline has run. Until it has one, it shows the
+     * worst last result of its steps.
+     */
+    Optional<SituationReason> ofStepsBeforeHead(Job head) {
+        if (!head.definition().isHead() || head.state().lastNumber() > 0) {
+            return Optional.empty();
+        }
+        return Lineage.reachable(List.of(head.name()), facts.dependents()::apply).stream()
+                .filter(facts::isVisible)
+                .flatMap(name -> facts.jobs().apply(name).stream())
+                .filter(step -> PipelineHead.isStepOf(step.definition(), head.name()))
+                .flatMap(step -> JobFacts.lastResult(step).map(run -> new StepResult(step, run)).stream())
+                .max(Comparator.comparing(StepResult::isUndone)
+                        .thenComparing(result -> result.run().at()))
+                .map(this::ofStepResult);
+    }
+
+    private record StepResult(Job step, RecentGroup run) {
+        boolean isUndone() {
+            return run.status() != JobStatus.SUCCESS && !step.definition().get(JobFields.ALLOW_FAILURE);
+        }
+    }
+
+    private SituationReason ofStepResult(StepResult result) {
+        RecentGroup run = result.run();
+        return new SituationReason(
+                        result.isUndone() ? SituationState.of(run.status()) : SituationState.SUCCESS,
+                        "Only its steps have run so far. The last run of "
+                                + result.step().name() + ", " + when(result.step(), run) + ", " + verb(run.status())
+                                + ".")
+                .with("jobs", facts.visible(List.of(result.step().name())));
     }
 
     /** With its retries, a run can end long after it began. */

@@ -177,7 +177,7 @@ public final class SituationReader {
                         miss.stream(),
                         step.stream(),
                         steps.ofPipelineStart(job).filter(its -> !awaitsStep || its.state() == NOT_REACHED),
-                        outcomes.ofLastResult(job).stream())
+                        outcomes.ofLastResult(job).or(() -> outcomes.ofStepsBeforeHead(job)).stream())
                 .flatMap(Function.identity())
                 .sorted(Comparator.comparingInt(SituationReader::rank))
                 .toList();
