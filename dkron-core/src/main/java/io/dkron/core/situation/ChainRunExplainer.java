@@ -19,7 +19,10 @@ import io.dkron.core.verdict.ResumePreparer;
 import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.core.verdict.VerdictState;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +67,32 @@ public final class ChainRunExplainer {
         }
         ChainRunRecords records = new ResumePreparer(verdicts).preview(new ChainRunRecords(run, List.copyOf(steps)));
         return plan(records).restart().stream().map(ChainStep::job).toList();
+    }
+
+    /**
+     * The days that need a repair of this step, newest first. They have the dates that the first job has stored, since those outlast
+     * the step. A day that it never ran for would otherwise get its date from the step's zone of today.
+     *
+     * @param maxMissed see {@link VerdictReader#recordedSince}
+     */
+    public List<LocalDate> undoneDays(JobName step, int maxMissed) {
+        return facts.jobs().apply(step).stream()
+                .flatMap(job -> verdicts.recordedSince(job, Instant.MIN, maxMissed).stream())
+                .filter(verdict -> verdict.state().needsRepair())
+                .map(this::storedDay)
+                .distinct()
+                .sorted(Comparator.reverseOrder())
+                .toList();
+    }
+
+    /** A period or round has a date of its own, so the way up ends there. */
+    private LocalDate storedDay(Verdict work) {
+        return Lineage.reachable(
+                        List.of(work),
+                        each -> each.unit().span().isPresent() ? List.<Verdict>of() : verdicts.above(each))
+                .iterator()
+                .next()
+                .day();
     }
 
     /** The new parents that this caller's resume starts a step without. @param records prepared */

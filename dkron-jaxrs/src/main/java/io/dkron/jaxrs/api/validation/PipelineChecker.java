@@ -21,8 +21,8 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneId;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -100,11 +100,8 @@ public class PipelineChecker {
             List<String> days = beforeSave(call, name).stream()
                     .filter(job -> job.definition().hasParents())
                     .flatMap(job ->
-                            situations.verdicts().reader().recordedSince(job, Instant.MIN, MAX_NAMED_DAYS).stream())
-                    .filter(verdict -> verdict.state().needsRepair())
-                    .map(verdict -> verdict.day().toString())
-                    .distinct()
-                    .sorted(Comparator.reverseOrder())
+                            situations.chainRunExplainer(call.caller()).undoneDays(name, MAX_NAMED_DAYS).stream())
+                    .map(LocalDate::toString)
                     .toList();
             String more = days.size() > MAX_NAMED_DAYS ? " and earlier days" : "";
             return days.isEmpty()
