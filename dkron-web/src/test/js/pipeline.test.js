@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { byDay } from '../../main/webapp/assets/js/backfill-calendar.js';
 import { followers } from '../../main/webapp/assets/js/chain-model.js';
-import { drawableLevels, notableRun, notableStep, stepsOf, timingsOf, withStepStates } from '../../main/webapp/assets/js/pipeline-model.js';
+import { drawableLevels, entriesOf, notableRun, notableStep, stepsOf, subjectOf, timingsOf, withStepStates } from '../../main/webapp/assets/js/pipeline-model.js';
 
 const time = (ms) => (ms === undefined ? undefined : new Date(ms).toISOString());
 const step = (name, parents, start, end, more = {}) => (
@@ -61,4 +61,24 @@ test('neither a tolerated failure nor an untaken branch is what broke a chain ru
 
     assert.deepEqual(run.jobs.map(({ state }) => state), ['tolerated', 'not_needed', 'failed']);
     assert.equal(notableStep(run).name, 'c');
+});
+
+/** The jobs of a pipeline file with one step. @param {string} head @param {string[]} after */
+const file = (head, ...after) => [{ name: head, head, needs: after.map((job) => ({ job })) }, { name: `${head}-load`, head, needs: [{ job: head }] }];
+
+test('each of several connected pipelines has its own name, jobs and backfill', () => {
+    const connected = { jobs: [...file('a'), ...file('a-eu'), ...file('sum', 'a-load', 'a-eu-load')] };
+    const about = (/** @type {string} */ job) => {
+        const { names, first, has } = subjectOf(connected, job);
+        return [String(names), first, connected.jobs.map(({ name }) => name).filter(has).join(' ')];
+    };
+    assert.deepEqual(entriesOf(connected), ['a', 'a-eu', 'sum']);
+    assert.deepEqual(about('a'), ['a', 'a', 'a a-load']);
+    assert.deepEqual(about('a-eu-load'), ['a-eu', 'a-eu', 'a-eu a-eu-load']);
+    assert.deepEqual(about('sum'), ['sum', undefined, 'sum sum-load']);
+});
+
+test('the page of the only pipeline also covers the jobs that follow its steps', () => {
+    const { names, first, has } = subjectOf({ jobs: [...file('a'), { name: 'mail', needs: [{ job: 'a-load' }] }] }, 'a');
+    assert.deepEqual([names, first, has('mail')], [['a'], 'a', true]);
 });

@@ -110,15 +110,20 @@ export class PipelineGrid {
         });
     }
 
-    /** @param {Row[]} rows @param {string} zone of the page @param {string} [shown] the id of the chain run that the page shows */
-    show(rows, zone, shown) {
+    /**
+     * @param {Row[]} rows
+     * @param {string} zone of the page
+     * @param {string} [shown] the id of the chain run that the page shows
+     * @param {string} [head] of the pipeline that the page is about
+     */
+    show(rows, zone, shown, head) {
         const { to, last, day } = gridPlace();
         const { byDay, columns } = columnsOf(rows, Boolean(day));
         const switched = day !== this.#day && this.node.contains(document.activeElement);
         this.#day = day;
         const moved = columns.at(-1)?.key !== this.#columns.at(-1)?.key || columns.length !== this.#columns.length;
         const scrolled = moved ? Number.MAX_SAFE_INTEGER : this.#frame.scrollLeft;
-        this.#job = new URLSearchParams(location.search).get('job') ?? rows[0]?.name ?? ''; // a repair needs the role run for it
+        this.#job = new URLSearchParams(location.search).get('job') ?? head ?? rows[0]?.name ?? ''; // a repair needs the role run for it
         this.#columns = columns;
         this.#zones = new Map(rows.filter(hasSeveralADay).map(({ name, timezone }) => [name, knownZone(timezone) ? timezone : 'UTC']));
         const zoneWords = byDay && rows.some(({ timezone }) => timezone !== rows[0].timezone) ? say('grid.zones') : say('grid.zone', zone);

@@ -12,9 +12,9 @@ import { leadingVerdict, notableRun } from './pipeline-model.js';
 
 const NEWEST = 3; // more than one, since the last instant may still wait
 
-/** @param {string} job any of the pipeline @param {AbortSignal} signal */
-export async function readUndone(job, signal) {
-    return newestUndone(await readColumns(job, NEWEST, '', signal).catch(nullIfDeleted) ?? []);
+/** @param {string} job any of the pipeline @param {AbortSignal} signal @param {(job: string) => boolean} [counts] */
+export async function readUndone(job, signal, counts = () => true) {
+    return newestUndone((await readColumns(job, NEWEST, '', signal).catch(nullIfDeleted) ?? []).filter(({ name }) => counts(name)));
 }
 
 /**

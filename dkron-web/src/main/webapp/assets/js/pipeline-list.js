@@ -8,7 +8,7 @@ import { readZone } from './job-zones.js';
 import { ListPage, emptyState, queryOf } from './list-page.js';
 import { table } from './panels.js';
 import { readHeadlineRun, readUndone } from './pipeline-headline.js';
-import { isResumable, leadingVerdict, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
+import { entriesOf, isResumable, leadingVerdict, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
 import { pipelineName, readRuns, runStrip, took } from './pipeline-runs.js';
 import { resumeLink } from './situation.js';
 import { chip, statusWord } from './status.js';
@@ -86,12 +86,19 @@ function headline({ last, undone, zone }) {
         step && below(step.name, step.state)] : el('span', { class: 'muted' }, say('pipelines.noRun'));
 }
 
+/** Connected pipeline files share a row, but each has a page. @param {Pipeline} pipeline */
+function nameLinks(pipeline) {
+    const link = (/** @type {string} */ job, /** @type {string[]} */ names) => el('a', { class: 'name', href: pipelinePage({ job }), 'data-focus': `pipeline ${job}` }, pipelineName(names));
+    return pipeline.jobs.some(({ head }) => head)
+        ? entriesOf(pipeline).map((job, i) => [i > 0 ? ', ' : '', link(job, [job])])
+        : link(pipeline.jobs[0].name, rootsOf(pipeline));
+}
+
 /** @param {Row} row */
 function row({ pipeline, runs, last, undone, zone }) {
-    const job = pipeline.jobs[0].name;
     const suspended = pipeline.jobs.filter((each) => each.suspended).length;
     const cells = [
-        [el('a', { class: 'name', href: pipelinePage({ job }), 'data-focus': `pipeline ${job}` }, pipelineName(rootsOf(pipeline))),
+        [nameLinks(pipeline),
             el('span', { class: 'below' }, sayCount('jobs.count', stepsOf(pipeline, last ?? null).length),
                 suspended > 0 ? `, ${say('pipelines.suspended', number(suspended))}` : null)],
         headline({ pipeline, runs, last, undone, zone }),

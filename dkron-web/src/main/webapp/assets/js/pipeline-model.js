@@ -5,12 +5,14 @@ import { instant } from './time.js';
 
 /**
  * @typedef {import('./chain-model.js').Need} Need
- * @typedef {{jobs: {name: string, needs: Need[], join: string, disabled: boolean, suspended?: boolean}[]}} Pipeline
+ * @typedef {{jobs: {name: string, head?: string, needs: Need[], join: string, disabled: boolean, suspended?: boolean}[]}} Pipeline
  * @typedef {{name: string, state: string, needs: Need[], join?: string, reason?: string, message?: string, group?: string,
  *     needed?: boolean, tolerated?: boolean, suspended?: boolean, started_at?: string, finished_at?: string|null}} Step its state is empty if it takes no part in the chain run
  * @typedef {{id: string, state: string, root?: string, backfill?: string, at: string, started_at: string, finished_at: string|null,
  *     timezone?: string, resumes: number, repeated?: boolean, restarts?: string[], changed?: {at: string, day: string}, jobs: Step[]}} ChainRun
  * @typedef {{ready: number, start: number, end: number, after?: Timing, critical: boolean}} Timing after: the step that made it ready
+ * @typedef {{names: string[], head?: string, first?: string, has: (job: string) => boolean}} Subject
+ *     head: only if it is one of several connected pipelines; first: the job that a backfill starts, if there is exactly one
  */
 
 const RESUMABLE = ['failed', 'cancelled', 'skipped'];
@@ -31,6 +33,27 @@ export function isResumable(run) {
 /** @param {Pipeline} pipeline */
 export function rootsOf({ jobs }) {
     return jobs.filter(({ needs }) => needs.length === 0).map(({ name }) => name);
+}
+
+/** The jobs that have a page of their own: the first jobs, and the heads that follow other jobs. @param {Pipeline} pipeline */
+export function entriesOf({ jobs }) {
+    return jobs.filter(({ name, head, needs }) => name === head || needs.length === 0).map(({ name }) => name);
+}
+
+/**
+ * What the page of this job is about. Connected pipeline files share a graph and a grid, but each has its own title, headline and buttons.
+ * @param {Pipeline} pipeline all connected jobs
+ * @param {string} job
+ * @returns {Subject}
+ */
+export function subjectOf(pipeline, job) {
+    const head = pipeline.jobs.find(({ name }) => name === job)?.head;
+    const roots = rootsOf(pipeline);
+    if (!head || entriesOf(pipeline).length === 1) {
+        return { names: roots, first: roots.length === 1 ? roots[0] : undefined, has: () => true };
+    }
+    const own = new Set(pipeline.jobs.filter((each) => each.head === head).map(({ name }) => name));
+    return { names: [head], head, first: roots.includes(head) ? head : undefined, has: (name) => own.has(name) };
 }
 
 /**
@@ -99,7 +122,7 @@ export function leadingVerdict(run, undone) {
     return needsRepair(undone) && run?.state !== 'running' && run?.id !== undone?.chain_run ? undone : headlineVerdict(run, undone);
 }
 
-/** The step that says most about the chain run's state. @param {ChainRun} run */
+/** The step that says most about the chain run's state. @param {{jobs: Step[]}} run */
 export function notableStep({ jobs }) {
     return jobs.find(({ state }) => state === 'failed') ?? jobs.find(isBroken) ?? jobs.find(({ state }) => state === 'running' || state === 'queued');
 }

@@ -15,7 +15,7 @@ import { Page } from './page.js';
 import { PipelineGraph, loadDagre } from './pipeline-graph.js';
 import { PipelineGrid, gridPlace, readGrid } from './pipeline-grid.js';
 import { readHeadlineRun, readUndone } from './pipeline-headline.js';
-import { headlineVerdict, isResumable, leadingVerdict, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
+import { headlineVerdict, isResumable, leadingVerdict, notableStep, stepsOf, subjectOf } from './pipeline-model.js';
 import { pipelineName, readRuns, runStrip, took } from './pipeline-runs.js';
 import { StepPanel, readDetails } from './pipeline-step.js';
 import { timeline } from './pipeline-timeline.js';
@@ -28,7 +28,7 @@ import { say, sayCount } from './words.js';
  * @typedef {import('./pipeline-model.js').ChainRun} ChainRun
  * @typedef {import('./pipeline-model.js').Step} Step
  * @typedef {import('./grid-model.js').Undone} Undone
- * @typedef {{roots: string[], runs: ChainRun[], run: ChainRun|null, steps: Step[], details: import('./pipeline-step.js').Details,
+ * @typedef {{subject: import('./pipeline-model.js').Subject, runs: ChainRun[], run: ChainRun|null, steps: Step[], details: import('./pipeline-step.js').Details,
  *     grid: import('./grid-model.js').Row[], undone?: Undone, chosen: boolean, zone: string, dagre: unknown}} Data
  */
 
@@ -40,6 +40,8 @@ export class PipelinePage extends Page {
     #graph;
     /** @type {Set<string|undefined>} */
     #names = new Set();
+    /** @type {string|undefined} the head that the page is about, if other pipelines are connected to it. Links within the page keep it */
+    #pipeline;
     #step = new StepPanel();
     #head = el('div', { class: 'chain-run' });
     #days = el('div', { class: 'undone-days' });
@@ -62,7 +64,7 @@ export class PipelinePage extends Page {
             event.preventDefault();
             const { day, ...place } = Object.fromEntries(new URLSearchParams(link.search));
             const shown = gridPlace();
-            history.pushState(null, '', prefixed(pipelinePage({ ...place, ...shown, day: day ?? shown.day })));
+            history.pushState(null, '', prefixed(pipelinePage({ ...place, job: this.#pipeline ?? place.job, ...shown, day: day ?? shown.day })));
             await this.reload();
             if (place.step && !link.classList.contains('folded')) {
                 this.#step.node.scrollIntoView({ block: 'nearest' });
@@ -79,18 +81,21 @@ export class PipelinePage extends Page {
         if (!job) {
             return null;
         }
-        const [found, recent, grid, dagre] = await Promise.all([
+        const [found, all, grid, dagre] = await Promise.all([
             get(`/v1/pipelines?job=${encodeURIComponent(job)}`, { signal }).catch(nullIfDeleted), readRuns(job, RUNS, signal).catch(nullIfDeleted),
             readGrid(job, signal).catch(nullIfDeleted), loadDagre()]);
         const pipeline = found?.[0] ?? { jobs: [] };
-        const runs = recent ?? [];
-        const undone = gridPlace().to || gridPlace().day ? await readUndone(job, signal) : newestUndone(grid ?? []);
+        const subject = subjectOf(found ? pipeline : { jobs: [{ name: job, needs: [] }] }, given.job ?? job);
+        // The runs of a connected pipeline can have pushed all of this one's out of the list.
+        const runs = (subject.head ? await readRuns(given.job ?? subject.head, RUNS, signal, 'job').catch(nullIfDeleted) : all) ?? [];
+        const undone = gridPlace().to || gridPlace().day ? await readUndone(job, signal, subject.has) : newestUndone(ownRows(grid ?? [], subject));
         const chosen = named ?? runs.find(({ jobs }) => jobs.some(({ name, state }) => name === given.step && state !== 'deferred'));
         const run = chosen ?? await readHeadlineRun(pipeline, runs, undone, signal) ?? null;
         const steps = stepsOf(pipeline, run);
-        const step = [given.step, run && notableStep(run)?.name, run?.jobs[0].name, job].flatMap((name) => steps.find((each) => each.name === name) ?? [])[0];
+        const own = run?.jobs.filter(({ name }) => subject.has(name)) ?? [];
+        const step = [given.step, notableStep({ jobs: own })?.name, own[0]?.name, given.job, job].flatMap((name) => steps.find((each) => each.name === name) ?? [])[0];
         return step ? {
-            roots: found ? rootsOf(pipeline) : [job], runs, run, steps, grid: grid ?? [], undone, chosen: Boolean(chosen), dagre,
+            subject, runs, run, steps, grid: grid ?? [], undone, chosen: Boolean(chosen), dagre,
             details: await readDetails(run, step, signal), zone: (await readZone(run?.root ?? steps[0].name, signal)).zone,
         } : null;
     }
@@ -108,19 +113,20 @@ export class PipelinePage extends Page {
             this.body.replaceChildren(emptyState(say('pipelines.gone'), say('pipelines.gone.why')));
             return;
         }
-        const { roots, runs, run, steps, details, zone } = data;
+        const { subject, runs, run, steps, details, zone } = data;
         const selected = details.step.name;
         const names = steps.map(({ name }) => name);
         this.#names = new Set(names);
+        this.#pipeline = subject.head;
         this.#graph ??= new PipelineGraph(data.dagre);
         if (!this.#view.isConnected) {
             this.#split.replaceChildren(this.#graph.node, this.#step.node);
             this.body.replaceChildren(this.#view);
         }
         keepFocus();
-        setChildren(this.querySelector('h1'), String(roots), () => pipelineName(roots));
+        setChildren(this.querySelector('h1'), String(subject.names), () => pipelineName(subject.names));
         setChildren(this.#head, JSON.stringify([run, data.undone, data.chosen]), () => this.#headline(data));
-        const days = undoneDays(data.grid);
+        const days = undoneDays(ownRows(data.grid, subject));
         const otherDays = days.some((day) => day !== data.undone?.day) ? days : [];
         this.#days.hidden = otherDays.length === 0;
         setChildren(this.#days, String(otherDays), () => this.#undoneDays(otherDays));
@@ -131,8 +137,8 @@ export class PipelinePage extends Page {
         this.#graph.show(steps, selected, (step) => prefixed(pipelinePage(run ? { run: run.id, step } : { job: step, step })));
         this.#step.show(run, details, zone, () => this.reload());
         setChildren(this.#timeline, JSON.stringify([run, selected, run?.state === 'running' && Date.now()]), () => (run ? timeline(run, steps, selected) : []));
-        this.#grid.offerBackfill(roots.length === 1 && data.grid.some(({ instants }) => instants.some(({ unit }) => !unit?.includes('#'))) ? (button) => this.#backfill(roots[0], button) : undefined);
-        this.#grid.show(withStepTimes(data.grid, run ? [run, ...runs] : runs), zone, run?.id);
+        this.#grid.offerBackfill(subject.first && ownRows(data.grid, subject).some(({ instants }) => instants.some(({ unit }) => !unit?.includes('#'))) ? (button) => this.#backfill(String(subject.first), button) : undefined);
+        this.#grid.show(withStepTimes(data.grid, run ? [run, ...runs] : runs), zone, run?.id, subject.head);
         if ([run, data.undone, ...runs].some((each) => each?.state === 'running')) {
             this.reloadSoon(); // no event tells of a job that is skipped or leaves the queue
         }
@@ -201,6 +207,11 @@ export class PipelinePage extends Page {
             }
         }
     }
+}
+
+/** @param {import('./grid-model.js').Row[]} grid @param {import('./pipeline-model.js').Subject} subject */
+function ownRows(grid, subject) {
+    return grid.filter(({ name }) => subject.has(name));
 }
 
 /** @param {Undone} verdict */

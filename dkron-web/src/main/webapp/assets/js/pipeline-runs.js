@@ -15,10 +15,11 @@ import { number, say } from './words.js';
  * @param {string} job any of the pipeline
  * @param {number} limit
  * @param {AbortSignal} [signal]
+ * @param {'pipeline'|'job'} [scope] job: only those that this job took part in
  * @returns {Promise<ChainRun[]>} newest first
  */
-export async function readRuns(job, limit, signal) {
-    return (await get(`/v1/chain-runs?pipeline=${encodeURIComponent(job)}&limit=${limit}`, { signal })).map(withStepStates);
+export async function readRuns(job, limit, signal, scope = 'pipeline') {
+    return (await get(`/v1/chain-runs?${scope}=${encodeURIComponent(job)}&limit=${limit}`, { signal })).map(withStepStates);
 }
 
 /** A pipeline is named after its first jobs. @param {string[]} roots */

@@ -47,6 +47,52 @@ class ChainRunsPageIT {
         assertThat(visitor.at("#h-step")).hasText(step);
     }
 
+    /** A head with the step {@code load}, as a pipeline file gives them. @param start JSON fields with single quotes */
+    private void savePipeline(String name, String start, String command) {
+        ObjectNode head = (ObjectNode)
+                Api.parse(("{'name':'" + name + "','executor':'pipeline'," + start + "}").replace('\'', '"'));
+        ObjectNode step = Api.shell(name + "-load", "", command).put("parent_job", name);
+        for (ObjectNode job : List.of(head, step)) {
+            job.putObject("metadata").put("dkron_pipeline", name);
+            jobs.save(job);
+        }
+    }
+
+    @Test
+    void eachOfSeveralConnectedPipelinesHasItsOwnTitleHeadlineAndButtons() {
+        String leapDay = "'schedule':'0 0 2 29 2 *','timezone':'UTC'";
+        savePipeline("own-a", leapDay, "false");
+        savePipeline("own-b", leapDay, "true");
+        savePipeline("own-sum", "'needs':[{'job':'own-a-load'},{'job':'own-b-load'}],'join_period':'day'", "true");
+        for (String name : List.of("own-b", "own-a")) {
+            api.post("/v1/jobs/" + name + "/run", "{\"at\":\"2024-02-29T02:00:00Z\"}");
+        }
+        visitor.open("/ui/pipelines?job=own-a");
+        assertThat(visitor.at("h1")).hasText("own-a");
+        assertThat(visitor.at(".chain-run .chip")).hasText("failed");
+        visitor.open("/ui/pipelines?job=own-sum");
+        assertThat(visitor.at("h1")).hasText("own-sum");
+        assertThat(visitor.at(".grid-tools button:has-text('Backfill')")).isHidden();
+
+        visitor.open("/ui/pipelines?q=own-sum");
+        assertThat(visitor.at("a.name")).hasText(new String[] {"own-a", "own-b", "own-sum"});
+        visitor.at("a.name:has-text('own-b')").click();
+        assertThat(visitor.at(".chain-run .chip")).hasText("success");
+        assertThat(visitor.at("#h-step")).hasText("own-b");
+        select("own-a-load");
+        assertThat(visitor.at("h1")).hasText("own-b");
+
+        visitor.at(".grid-tools button:has-text('Backfill')").click();
+        visitor.at("dialog input[type=date]").first().fill("2020-02-29");
+        visitor.at("dialog input[type=date]").last().fill("2020-02-29");
+        visitor.at("dialog button[type=submit]").click();
+        await().untilAsserted(() -> Assertions.assertThat(
+                        api.get("/v1/jobs/own-b/backfills").json())
+                .hasSize(1));
+        Assertions.assertThat(api.get("/v1/jobs/own-a/backfills").json()).isEmpty();
+        visitor.heardNoComplaint();
+    }
+
     @WholeRun
     @Test
     void aFailedStepShowsWhatItGotAndOffersResumeUntilItHasSucceeded(@TempDir Path files) throws IOException {

@@ -4,6 +4,8 @@ import io.dkron.core.access.Role;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.jaxrs.access.JobVisibility;
@@ -24,6 +26,9 @@ import jakarta.ws.rs.core.Response;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The structure of pipelines. {@link ChainRunsResource} has their runs. */
 @Path("v1/pipelines")
@@ -60,12 +65,20 @@ public class PipelinesResource {
         return Rendered.counted(call.ok(body), call, found.size(), rows).build();
     }
 
+    private static Optional<Job> headOf(Job job, Map<JobName, Job> visible) {
+        return job.definition().isHead()
+                ? Optional.of(job)
+                : PipelineHead.of(job.definition(), name -> Optional.ofNullable(visible.get(name)));
+    }
+
     private void write(JsonOut json, List<Job> pipeline, JobVisibility sight) {
         Collection<Suspension> suspensions =
                 records.all(StoredKinds.SUSPENSIONS).values();
+        Map<JobName, Job> byName = pipeline.stream().collect(Collectors.toMap(Job::name, job -> job));
         json.startObject().name("jobs").startArray();
         for (Job job : pipeline) {
             json.startObject().text("name", job.name().value());
+            headOf(job, byName).ifPresent(head -> json.text("head", head.name().value()));
             ChainResource.needs(json, job.definition().needs(), sight::has);
             json.text("join", job.definition().get(JobFields.JOIN).text())
                     .bool("disabled", job.definition().disabled())

@@ -130,6 +130,7 @@ paths:
                         type: object
                         properties:
                           name: {type: string}
+                          head: {type: string, description: 'for a step or a head: the name of its pipeline file'}
                           needs:
                             type: array
                             items: {$ref: '#/components/schemas/PipelineEdge'}
