@@ -3,9 +3,7 @@ package io.dkron.core.situation;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
-import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
-import io.dkron.core.job.Lineage;
 import io.dkron.core.time.Rfc3339;
 import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
@@ -50,7 +48,10 @@ record PeriodGapExplainer(JobFacts facts, TimeFormatter times, VerdictReader ver
         if (period.run().isPresent() && !period.isUndone()) {
             return Optional.empty(); // somebody has started it without them
         }
-        List<Verdict> gaps = gaps(job, period);
+        List<Verdict> gaps = verdicts.gapsOf(period).stream()
+                .filter(gap -> facts.isVisible(gap.job()))
+                .sorted(Comparator.comparing(Verdict::at))
+                .toList();
         if (gaps.isEmpty()) {
             return Optional.empty();
         }
@@ -63,38 +64,6 @@ record PeriodGapExplainer(JobFacts facts, TimeFormatter times, VerdictReader ver
                                 + " is held back: " + causes + ".")
                 .with("jobs", facts.visible(gaps.stream().map(Verdict::job).toList()))
                 .withAdvice("Once the cause is fixed: " + repairCommand(job, gaps)));
-    }
-
-    /** Oldest first. A parent's last instant is no gap: it decides the join's condition, which has an explanation of its own. */
-    private List<Verdict> gaps(Job job, Verdict period) {
-        List<Verdict> above = verdicts.above(period);
-        return job.definition().requiredParents().stream()
-                .filter(facts::isVisible)
-                .flatMap(parent -> withoutLast(above, parent))
-                .filter(this::isGap)
-                .sorted(Comparator.comparing(Verdict::at))
-                .toList();
-    }
-
-    private static Stream<Verdict> withoutLast(List<Verdict> instants, JobName parent) {
-        return instants.stream()
-                .filter(instant -> instant.job().equals(parent))
-                .sorted(Comparator.comparing(Verdict::at).reversed())
-                .skip(1);
-    }
-
-    /** A stale success has met the join's condition, and users have asked for what {@code overlap} skips. */
-    private boolean isGap(Verdict instant) {
-        if (!instant.unit().hasDefaults() || !instant.isUndone() || instant.state() == VerdictState.STALE) {
-            return false;
-        }
-        List<Verdict> causes = Lineage.reachable(
-                        List.of(instant),
-                        each -> each.state() == VerdictState.NOT_REACHED ? verdicts.above(each) : List.<Verdict>of())
-                .stream()
-                .filter(each -> each.isUndone() && each.state() != VerdictState.NOT_REACHED)
-                .toList();
-        return causes.isEmpty() || !causes.stream().allMatch(cause -> StepReason.isOverlap(cause.reason()));
     }
 
     private String describe(Job job, Verdict gap) {

@@ -342,6 +342,11 @@ public final class VerdictReader {
         return waived.isEmpty() ? all : new ParentVerdicts(job, byParent, waived, all.gaps());
     }
 
+    /** The earlier instants of its parents that hold this period back. Each parent's last one decides the condition instead. */
+    public List<Verdict> gapsOf(Verdict period) {
+        return parentsOf(jobOf(period), period.unit()).gaps();
+    }
+
     private List<Verdict> gaps(Job job, Map<JobName, List<Verdict>> byParent) {
         if (!job.definition().isSet(JobFields.JOIN_PERIOD)) {
             return List.of();
