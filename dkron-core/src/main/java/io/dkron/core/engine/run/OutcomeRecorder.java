@@ -115,7 +115,7 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
         // An older leader started it, and noted nothing of its parents.
         put(entry, first.input().unit().isPresent() ? outcome : outcome.withUsed(earlierRuns(entry, group.number())));
         if (first.input().chain().isEmpty()
-                && (unit.hasDefaults() || first.input().rerun())) {
+                && (unit.hasDefaults() || !first.runClass().isFresh())) {
             ranAlone(entry, unit, run instanceof RunOutcome.Succeeded);
         }
     }
