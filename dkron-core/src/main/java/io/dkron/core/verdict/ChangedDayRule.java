@@ -99,7 +99,7 @@ final class ChangedDayRule {
             causes.add(ChangedDay.Cause.LEFT_OUT);
             forks.forEach(fork -> start.add(fork.step()));
         }
-        if (root.definition().isSet(JobFields.OVERLAP_SCOPE) && hasOverwrittenFiles(steps, undone)) {
+        if (hasOverwrittenFiles(first, undone)) {
             causes.add(ChangedDay.Cause.FILES_OVERWRITTEN);
             start.add(first);
         }
@@ -146,15 +146,24 @@ final class ChangedDayRule {
                         verdicts.source().graph().jobs().apply(used.parent()).isEmpty());
     }
 
-    /** Whether a step above the undone ones has run for other work since, or is queued to. */
-    private boolean hasOverwrittenFiles(List<Verdict> steps, List<Verdict> undone) {
+    /** Whether unknown or added work, which makes no day undone and so none changed, would read overwritten files. */
+    boolean lacksFiles(Verdict work) {
+        return of(work).findAny().isEmpty()
+                && firstJobs(work).stream().anyMatch(first -> hasOverwrittenFiles(first, List.of(work)));
+    }
+
+    /** Whether the steps share files, and one above the undone ones has run for other work since, or is queued to. */
+    private boolean hasOverwrittenFiles(Verdict first, List<Verdict> undone) {
+        if (!verdicts.jobOf(first).definition().isSet(JobFields.OVERLAP_SCOPE)) {
+            return false;
+        }
         List<Verdict> ready = undone.stream()
                 .filter(step ->
                         verdicts.parentsOf(verdicts.jobOf(step), step.unit()).fulfilment()
                                 == ParentVerdicts.Fulfilment.MET)
                 .toList();
         Set<Verdict> above = Lineage.reachable(ready, verdicts::above);
-        return steps.stream()
+        return stepsOf(first).stream()
                 .filter(step -> step.state() == VerdictState.SUCCESS && above.contains(step))
                 .anyMatch(step -> !verdicts.isLastRun(verdicts.jobOf(step), step));
     }

@@ -269,6 +269,9 @@ public final class RepairPlanner {
         Optional<String> changed = whyChanged(verdict);
         if (changed.isPresent()) {
             return changed;
+        } else if (verdicts.changedDays().lacksFiles(verdict)) {
+            return Optional.of(
+                    ChangedDay.Cause.FILES_OVERWRITTEN.description() + "; run the first job for that instant");
         } else if (isBlocked(job, verdict, parents)) {
             return Optional.of(whyBlocked(parents));
         } else if (parentsDiffer(job, verdict, parents)) {

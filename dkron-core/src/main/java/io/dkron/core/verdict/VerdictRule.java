@@ -149,10 +149,11 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
     /** The later successes of parents that the job was given after this run. One from before the edit makes no done day undone. */
     private Stream<OutcomeRecord> runsOfNewParents(OutcomeRecord run) {
         Instant ended = run.stamp().at();
-        return facts.parents()
-                .all()
-                .filter(parent -> !ParentVerdicts.needsAny(job)
-                        && run.used().stream().noneMatch(used -> used.parent().equals(parent.job())))
+        return job.definition().needs().stream()
+                .filter(need -> need.on().isMetBySuccess() && !ParentVerdicts.needsAny(job))
+                .filter(need ->
+                        run.used().stream().noneMatch(used -> used.parent().equals(need.job())))
+                .flatMap(need -> facts.parents().last(need.job()).stream())
                 .flatMap(
                         parent -> parent.lastEnded().filter(later -> later.end().countsAsSuccess()).stream())
                 .filter(later -> later.stamp().at().isAfter(ended)

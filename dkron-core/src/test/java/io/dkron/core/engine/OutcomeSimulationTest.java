@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 class OutcomeSimulationTest {
-    /** A rerun of a day that was due twice, and a resume after two steps were inserted. */
-    private static final long[] RARE_SEEDS = {9650094, 9650213};
+    /** A rerun of a day that was due twice, a resume after two steps were inserted, and unknown work with overwritten files. */
+    private static final long[] RARE_SEEDS = {9650094, 9650213, 15};
 
     static LongStream seeds() {
         long first = Long.getLong("dkron.tests.seed", 1);

@@ -208,10 +208,13 @@ final class PipelineModel {
         }
         while (!running.isEmpty()) {
             if (failurePercent > 0 && random.nextInt(20) == 0) {
-                // A new zone at night would make the day due again, or skip it.
-                Optional.of(pipeline.any(edits))
-                        .filter(edit -> edit != ModelPipeline.Edit.ZONE)
-                        .ifPresent(pipeline::edit);
+                ModelPipeline.Edit edit = pipeline.any(edits);
+                if (edit == ModelPipeline.Edit.REMOVE) {
+                    truth.judged(); // what a removed step has left out already stays left out
+                }
+                if (edit != ModelPipeline.Edit.ZONE) { // a new zone at night would make the day due again, or skip it
+                    pipeline.edit(edit);
+                }
                 truth.editedDuringRun();
                 running.removeIf(order -> !pipeline.steps().contains(order.job().value()));
             } else {
