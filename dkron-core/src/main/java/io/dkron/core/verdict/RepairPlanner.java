@@ -82,16 +82,22 @@ public final class RepairPlanner {
 
     /** @param selected the units to repair, in order, for each job after those of its parents */
     public RepairPlan plan(Map<Job, List<WorkUnit>> selected) {
+        return plan(selected, false);
+    }
+
+    /** @param asOneRequest all its days are queued at once. Otherwise the caller starts them in turn, and missed ones can share a backfill */
+    public RepairPlan plan(Map<Job, List<WorkUnit>> selected, boolean asOneRequest) {
         RepairPlan plan;
         int known;
         do { // a draft can find that jobs further up have to run
             known = required.size();
-            plan = new RepairPlanner(verdicts, caller, included, start, suspended, required).draft(selected);
+            plan = new RepairPlanner(verdicts, caller, included, start, suspended, required)
+                    .draft(selected, asOneRequest);
         } while (required.size() > known);
         return plan;
     }
 
-    private RepairPlan draft(Map<Job, List<WorkUnit>> selected) {
+    private RepairPlan draft(Map<Job, List<WorkUnit>> selected, boolean asOneRequest) {
         selected.forEach((job, units) -> Stream.concat(
                         units.stream().map(unit -> verdicts.of(job, unit)),
                         required.stream().filter(verdict -> verdict.job().equals(job.name())))
@@ -109,6 +115,9 @@ public final class RepairPlanner {
         List<ChangedDay> changed = verdicts.changedDays(all).stream()
                 .filter(day -> chosenSteps(day).isEmpty())
                 .toList();
+        if (asOneRequest) {
+            starts.keepOrderOfDays();
+        }
         return new RepairPlan(starts.resumes(), starts.backfills(), follows, conditional, left, changed);
     }
 

@@ -7,6 +7,7 @@ import io.dkron.core.chain.ResumePlan;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -58,6 +59,26 @@ final class RepairStartPlanner {
                         .apply(root)
                         .filter(job -> job.definition().isSet(JobFields.OVERLAP_SCOPE))
                         .isPresent();
+    }
+
+    /** A backfill runs after the resumes. So a missed day that is older than one of them gets a chain run of its own. */
+    void keepOrderOfDays() {
+        for (RepairPlan.Range range : backfills()) {
+            Instant newest = resumes.values().stream()
+                    .filter(resume -> resume.chain().run().root().equals(range.job()))
+                    .map(resume -> resume.verdicts().getFirst().at())
+                    .max(Comparator.naturalOrder())
+                    .orElse(Instant.MIN);
+            for (Verdict day : range.verdicts().stream()
+                    .filter(each -> each.at().isBefore(newest))
+                    .toList()) {
+                chains.created(verdicts.jobOf(day), day).ifPresent(chain -> {
+                    add(chain, true, day);
+                    range.verdicts().remove(day);
+                });
+            }
+        }
+        backfills.values().removeIf(range -> range.verdicts().isEmpty());
     }
 
     List<RepairPlan.Range> backfills() {

@@ -90,6 +90,21 @@ class RepairTurnsTest {
     }
 
     @Test
+    void aMissedDayRunsBeforeALaterFailedOne() {
+        pipeline.days.failing.addAll(List.of("send 03-02", "send 03-04"));
+        pipeline.until(2, 12);
+        pipeline.outageUntil(3, 12);
+        pipeline.until(4, 12);
+
+        startRepair(2, 4);
+
+        assertThat(oneAtATime(false))
+                .containsExactly("send 03-02", "fetch 03-03", "add 03-03", "send 03-03", "send 03-04");
+        assertThat(pipeline.planDays(jobs, 2, 4, Caller.SYSTEM, Set.of()).starts())
+                .isEmpty();
+    }
+
+    @Test
     void aJoinOfTheirWeekRunsOnceAtTheEnd() {
         runs.save("sum", "'needs':[{'job':'send'}],'join_period':'week'");
         jobs.add("sum");

@@ -247,7 +247,7 @@ final class VerdictBench {
                                         .toInstant(),
                                 1_000)));
         Set<JobName> names = start.stream().map(JobName::new).collect(Collectors.toSet());
-        return new RepairPlanner(verdicts, caller, Set.of(), names, job -> false).plan(selected);
+        return new RepairPlanner(verdicts, caller, Set.of(), names, job -> false).plan(selected, true);
     }
 
     /** The commands of a repair, in the order in which a server sends them. */

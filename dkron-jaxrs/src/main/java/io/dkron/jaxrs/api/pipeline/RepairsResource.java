@@ -87,7 +87,7 @@ public class RepairsResource {
                 units.stream().filter(unit -> wanted.wants(unit.at())).toList());
         RepairPlan plan = situations
                 .repairPlanner(verdicts, call.caller(), wanted.included(), wanted.start())
-                .plan(selected);
+                .plan(selected, !call.query().flag("dry_run"));
         if (plan.resumes().size() + plan.backfills().size() > MAX_STARTS) {
             throw ApiProblem.fields(
                     ProblemType.VALIDATION,
