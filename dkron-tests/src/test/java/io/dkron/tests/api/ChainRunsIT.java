@@ -270,6 +270,11 @@ class ChainRunsIT {
         String id = awaitNewest("cr-count", is("failed")).path("id").asText();
 
         assertThat(api.post("/v1/jobs/cr-book/run").text()).contains("dkron chain resume " + id + " --from cr-book");
+        assertThat(post("/v1/jobs/cr-book/run", "{'at':'2020-01-01T12:00:00Z'}").text())
+                .contains("dkron chain resume " + id);
+        assertThat(post("/v1/jobs/cr-book/run", "{'at':'2020-01-02T12:00:00Z'}").text())
+                .contains("would start without them")
+                .doesNotContain(id);
         assertThat(post("/v1/jobs/bulk", "{'action':'run','names':['cr-book']}").text())
                 .contains("would start without them");
         assertThat(api.executions("cr-book")).hasSize(1);

@@ -95,7 +95,7 @@ public class BulkActions {
     private Map<String, Action> actions(Call call) {
         return Map.of(
                 "run",
-                        (job, request, condition) -> runs.missingInputs(call, job)
+                        (job, request, condition) -> runs.missingInputs(call, job, RunInput.NONE)
                                 .map(problem -> CompletableFuture.<Outcome>completedStage(
                                         new Outcome.Invalid(List.of(problem))))
                                 .orElseGet(() -> executions

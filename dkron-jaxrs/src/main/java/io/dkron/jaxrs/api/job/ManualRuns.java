@@ -70,10 +70,10 @@ public class ManualRuns {
                 named,
                 jobs.find(named).map(found -> found.job().definition()));
         JobName name = sent.input().alone() ? named : jobs.startOf(named);
-        missingInputs(call, name).ifPresent(problem -> {
+        RunInput input = withRecordedUnit(name, sent.input());
+        missingInputs(call, name, input).ifPresent(problem -> {
             throw RunBody.invalid(List.of(problem));
         });
-        RunInput input = withRecordedUnit(name, sent.input());
         Request request = Headers.request(call);
         boolean evenDisabled = call.v1();
         boolean inTurn = call.query().flag("queue");
@@ -98,7 +98,7 @@ public class ManualRuns {
     }
 
     /** A manual run follows no run of its parents. If those give results, it would work with empty values, and could succeed with them. */
-    Optional<Problem> missingInputs(Call call, JobName name) {
+    Optional<Problem> missingInputs(Call call, JobName name, RunInput input) {
         boolean hasInputs = jobs.find(name).stream()
                 .map(found -> found.job().definition())
                 .filter(job ->
@@ -109,12 +109,20 @@ public class ManualRuns {
         if (!hasInputs) {
             return Optional.empty();
         }
-        String advice = executions.list(name).orElse(List.of()).stream()
-                .filter(run -> !run.input().upstream().isEmpty())
-                .max(Comparator.comparingLong(Execution::group))
-                .map(run -> "To repeat its last run with them: dkron chain resume "
-                        + run.input().chain() + " --from " + name)
-                .orElse("Run the first job of its pipeline, or repair a day.");
+        Optional<String> chain = input.at().isPresent()
+                ? jobs.find(name)
+                        .flatMap(found -> situations
+                                .verdicts()
+                                .reader()
+                                .of(found.job(), input.at().get())
+                                .chainRun())
+                : executions.list(name).orElse(List.of()).stream()
+                        .filter(run -> !run.input().upstream().isEmpty())
+                        .max(Comparator.comparingLong(Execution::group))
+                        .map(run -> run.input().chain());
+        String advice = chain.map(id -> "To repeat its " + (input.at().isEmpty() ? "last run" : "run for that time")
+                        + " with them: dkron chain resume " + id + " --from " + name)
+                .orElse("Run the first job of its pipeline, or repair a day");
         return Optional.of(new Problem(
                 "", name + " gets results from its parents, and a manual run would start without them. " + advice));
     }
