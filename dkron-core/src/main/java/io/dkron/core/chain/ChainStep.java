@@ -147,7 +147,7 @@ public record ChainStep(
     /** Whether it was left out before its condition was judged, so that a resume must not simply start it. */
     public boolean isUnjudged() {
         return lacksParents()
-                || List.of(StepReason.NOT_JUDGED, StepReason.ADDED, StepReason.NO_TIMEZONE, StepReason.NO_ROUND)
+                || List.of(StepReason.NOT_JUDGED, StepReason.ADDED, StepReason.NO_TIMEZONE)
                         .contains(reason.code());
     }
 

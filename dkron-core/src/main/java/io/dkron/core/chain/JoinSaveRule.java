@@ -1,6 +1,5 @@
 package io.dkron.core.chain;
 
-import io.dkron.core.job.FormerSchedule;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -11,16 +10,42 @@ import io.dkron.core.job.Need;
 import io.dkron.core.problem.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Refuses a join that would do something other than its author is likely to expect. A stored job may stay as it is. Pure. */
-public record JoinSaveRule(PipelineGraph stored) {
-    public List<Problem> problems(JobDefinition wanted) {
-        // A missing parent has an error of its own.
-        if (!(wanted.isSet(JobFields.NEEDS) || wanted.isSet(JobFields.ROUND_STARTS_WITH))
-                || wanted.parents().stream()
-                        .anyMatch(parent -> stored.jobs().apply(parent).isEmpty())) {
+public record JoinSaveRule(PipelineGraph stored, Function<JobName, Collection<JobName>> children) {
+    /** @param isVisible whether the caller may learn the name of a job */
+    public List<Problem> problems(JobDefinition wanted, Predicate<JobDefinition> isVisible) {
+        if (wanted.parents().stream()
+                .anyMatch(parent -> stored.jobs().apply(parent).isEmpty())) {
+            return List.of(); // a missing parent has an error of its own
+        }
+        return Stream.concat(
+                        ownProblems(wanted).stream(),
+                        joinThatLosesRounds(wanted)
+                                .map(
+                                        join -> new Problem(
+                                                wanted.hasParents()
+                                                        ? wanted.fieldOf(
+                                                                wanted.parents().getFirst())
+                                                        : "schedule",
+                                                "would give the parents of "
+                                                        + (isVisible.test(join.definition())
+                                                                ? join.name()
+                                                                : "a join below it")
+                                                        + " different intervals, so that they share no rounds; first save that join with join_period or join_newest"))
+                                .stream())
+                .toList();
+    }
+
+    private List<Problem> ownProblems(JobDefinition wanted) {
+        if (!(wanted.isSet(JobFields.NEEDS) || wanted.isSet(JobFields.ROUND_STARTS_WITH))) {
             return List.of();
         }
         List<Problem> problems = of(new Job(wanted, JobState.created("", Instant.EPOCH)));
@@ -29,6 +54,30 @@ public record JoinSaveRule(PipelineGraph stored) {
                 .filter(any -> !problems.isEmpty())
                 .ifPresent(old -> problems.removeAll(of(old)));
         return problems;
+    }
+
+    /** A join by round below the job that this edit would turn into one of the newest runs. */
+    private Optional<Job> joinThatLosesRounds(JobDefinition wanted) {
+        Optional<Job> old = stored.jobs().apply(wanted.name()).filter(job -> isRetimed(job.definition(), wanted));
+        if (old.isEmpty()) {
+            return Optional.empty();
+        }
+        Set<JobName> below = Lineage.reachable(List.of(wanted.name()), children);
+        if (wanted.parents().stream().anyMatch(below::contains)) {
+            return Optional.empty(); // a cycle has an error of its own
+        }
+        JoinSaveRule after = new JoinSaveRule(with(new Job(wanted, old.get().state())), children);
+        return below.stream()
+                .filter(name -> !name.equals(wanted.name()))
+                .flatMap(name -> stored.jobs().apply(name).stream())
+                .filter(join -> after.joinsNewestRunsUnasked(join) && !joinsNewestRunsUnasked(join))
+                .findFirst();
+    }
+
+    private static boolean isRetimed(JobDefinition old, JobDefinition wanted) {
+        return !old.schedule().equals(wanted.schedule())
+                || !old.days().equals(wanted.days())
+                || !old.parents().equals(wanted.parents());
     }
 
     private List<Problem> of(Job job) {
@@ -63,22 +112,6 @@ public record JoinSaveRule(PipelineGraph stored) {
             }
         }
         return problems;
-    }
-
-    /**
-     * Whether an edit of a schedule above has taken the job's rounds away. That edit is not refused, since the other parents or the
-     * job itself may be edited next.
-     */
-    public boolean hasLostRounds(Job job) {
-        List<Job> roots = stored.roots(job.name());
-        return joinsNewestRunsUnasked(job)
-                && roots.stream()
-                        .flatMap(root -> root.state().formerSchedules().stream())
-                        .map(FormerSchedule::until)
-                        .filter(edit -> !edit.isBefore(job.state().anchor()))
-                        .flatMap(edit -> stored.asOf(roots, edit).stream())
-                        .anyMatch(then ->
-                                RoundRule.of(then, then.roots(job.name())).isPresent());
     }
 
     private boolean joinsNewestRunsUnasked(Job job) {

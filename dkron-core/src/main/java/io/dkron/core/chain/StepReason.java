@@ -48,9 +48,6 @@ public record StepReason(String code, List<JobName> parents, String note) {
     /** The job joins by period, but its parents no longer share a time zone. */
     public static final String NO_TIMEZONE = "no-timezone";
 
-    /** The job joined by round, but its parents no longer have equal intervals. */
-    public static final String NO_ROUND = "no-round";
-
     /** The job became a follower after its parents had ended. */
     public static final String ADDED = "added";
     /** Its {@code when} left the job out, and was then edited to take it. */
@@ -133,7 +130,6 @@ public record StepReason(String code, List<JobName> parents, String note) {
             case TAKEN_OVER -> "another run began for the same instant while it waited";
             case OUTDATED -> "it has not run since its parents ran again; a resume runs it";
             case MARKED -> "it failed, and was marked as done" + (note.isEmpty() ? "" : " " + note);
-            case NO_ROUND -> "its parents no longer have equal intervals; set its join_period or join_newest";
             case NO_TIMEZONE -> "it has join_period, but its parents share no time zone; set its timezone";
             case ADDED -> "it was added after its parents had ended; a resume runs it and the jobs below it";
             case EDITED -> "its condition was edited after it had been left out; a resume runs it";

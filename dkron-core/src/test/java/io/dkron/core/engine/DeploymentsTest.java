@@ -192,6 +192,7 @@ class DeploymentsTest {
                         "needs",
                         "join",
                         "join_period",
+                        "round_starts_with",
                         "when")); // they name other things
         String declaration = new String(Json.write(fields), StandardCharsets.UTF_8);
         assertThat(old.register("1", declaration)).isInstanceOf(Outcome.Reply.class);

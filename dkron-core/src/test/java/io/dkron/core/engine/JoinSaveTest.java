@@ -3,9 +3,9 @@ package io.dkron.core.engine;
 import static io.dkron.core.engine.PipelineBench.daily;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dkron.core.chain.ChainRun;
-import io.dkron.core.chain.StepReason;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.JobJson;
+import io.dkron.core.job.JobState;
 import io.dkron.core.json.Profile;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -13,11 +13,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class JoinSaveTest {
-    private final VerdictBench pipeline = new VerdictBench();
-    private final RunBench runs = pipeline.days.runs;
+    private final RunBench runs = new RunBench();
 
     @BeforeEach
     void create() {
@@ -30,7 +28,11 @@ class JoinSaveTest {
     }
 
     private String save(String fields) {
-        byte[] json = ("{'name':'report','executor':'shell'," + RunBench.NEAR + "," + fields + "}")
+        return save("report", fields);
+    }
+
+    private String save(String name, String fields) {
+        byte[] json = ("{'name':'" + name + "','executor':'shell'," + fields + "}")
                 .replace('\'', '"')
                 .getBytes(StandardCharsets.UTF_8);
         var job = JobJson.parse(json, JobJson.Reading.of(Profile.V4, any -> false))
@@ -61,47 +63,50 @@ class JoinSaveTest {
         assertThat(save(fields)).contains(answer);
     }
 
-    private List<String> reportsUntil(int day) {
-        return pipeline.during(() -> pipeline.until(day, 12)).stream()
-                .filter(run -> run.startsWith("report"))
-                .toList();
-    }
-
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aJoinThatLosesItsRoundsIsSkippedUntilItsAuthorChooses(boolean hasRun) {
-        String join = "'needs':[{'job':'sales'},{'job':'stock'}]";
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            sales | 'schedule':'@hourly'                               | parents of report different intervals
+            sales | 'schedule':'@manually'                             | parents of report different intervals
+            load  | 'parent_job':'rates'                               | parents of report different intervals
+            sales | 'schedule':'0 0 5 * * *'                           | saved
+            sales | 'schedule':'0 0 2 * * *','disabled':true           | saved
+            load  | 'parent_job':'stock'                               | saved
+            """)
+    void anEditAboveAJoinMustLeaveItItsRoundsUnlessItsAuthorHasChosen(String job, String edit, String answer) {
+        String join = "'needs':[{'job':'load'},{'job':'stock'}]";
         assertThat(save(join)).isEqualTo("saved");
-        if (hasRun) {
-            assertThat(reportsUntil(2)).containsExactly("report 03-02");
-        }
-        runs.save("stock", "'schedule':'0 0 1,7 * * *'");
 
-        assertThat(reportsUntil(3)).isEmpty();
-        assertThat(pipeline.chains.all().getFirst().state()).isEqualTo(ChainRun.State.INCOMPLETE);
-        assertThat(pipeline.chains.stored.steps(pipeline.chains.all().getFirst()))
-                .anyMatch(step -> step.reason().code().equals(StepReason.NO_ROUND));
+        assertThat(save(job, edit)).contains(answer);
 
         assertThat(save(join + ",'join_newest':true")).isEqualTo("saved");
-        assertThat(reportsUntil(4)).containsExactly("report 03-04");
+        assertThat(save(job, edit)).isEqualTo("saved");
     }
 
     @Test
-    void aJoinKeepsItsRoundsIfAllParentsGetANewInterval() {
-        assertThat(save("'needs':[{'job':'sales'},{'job':'stock'}]")).isEqualTo("saved");
-        pipeline.until(2, 23);
-        runs.save("sales", "'schedule':'0 0 2,14 * * *'");
-        runs.save("stock", "'schedule':'0 0 3,15 * * *'");
+    void aCycleThroughAJoinIsReportedAsOne() {
+        assertThat(save("'needs':[{'job':'load'},{'job':'stock'}]")).isEqualTo("saved");
 
-        assertThat(reportsUntil(4)).containsExactly("report 03-03", "report 03-03", "report 03-04");
+        assertThat(save("sales", "'needs':[{'job':'report'},{'job':'rates'}],'join_newest':true"))
+                .contains("makes a cycle");
     }
 
     @Test
-    void aStoredJoinWithoutRoundsCanStillBeEdited() {
-        String join = "'needs':[{'job':'sales'},{'job':'stock'}]";
-        assertThat(save(join)).isEqualTo("saved");
-        runs.save("stock", "'schedule':'@hourly'");
+    void aStoredJoinOfTheNewestRunsStaysOne() {
+        String join = "'needs':[{'job':'sales'},{'job':'rates'}]";
+        var stored = JobJson.parse(
+                        ("{'name':'report','executor':'shell'," + join + "}")
+                                .replace('\'', '"')
+                                .getBytes(StandardCharsets.UTF_8),
+                        JobJson.Reading.of(Profile.V4, any -> false))
+                .definition();
+        assertThat(runs.queue.ask(request -> new Event.Restore(
+                        runs.bench.now,
+                        request,
+                        List.of(new Job(stored, JobState.created("old", runs.bench.now))),
+                        false)))
+                .matches(Outcome::done);
 
         assertThat(save(join + ",'retries':1")).isEqualTo("saved");
+        assertThat(save("rates", "'schedule':'@hourly'")).isEqualTo("saved");
     }
 }

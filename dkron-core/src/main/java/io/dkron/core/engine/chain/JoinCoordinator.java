@@ -4,7 +4,6 @@ import io.dkron.core.chain.BranchRule;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.JoinRule;
-import io.dkron.core.chain.JoinSaveRule;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.PeriodJoin;
 import io.dkron.core.chain.PipelineGraph;
@@ -143,12 +142,8 @@ final class JoinCoordinator {
             return byPeriod.judge(arrival);
         }
         Optional<RoundRule> rounds = roundsOf(job, chains.namerOf(chain.run(), job.job()));
-        if (rounds.isPresent()) {
-            return byRound(job, rounds.get()).judge(arrival);
-        }
-        return new JoinSaveRule(jobs.graph()).hasLostRounds(job.job())
-                ? new JoinDecision(StepState.SKIPPED, StepReason.of(StepReason.NO_ROUND))
-                : new LatestJoiner(jobs, pending, collector).judge(arrival, alone);
+        return rounds.map(found -> byRound(job, found).judge(arrival))
+                .orElseGet(() -> new LatestJoiner(jobs, pending, collector).judge(arrival, alone));
     }
 
     /** Below a join by period, a job's work is that period. It must not complete it with another parent's result for an earlier instant. */

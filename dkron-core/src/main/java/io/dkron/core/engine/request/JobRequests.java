@@ -81,7 +81,8 @@ public final class JobRequests {
             // First, because its remedy replaces the token, which undoes the remedy for a secret.
             servers.problem(command.definition(), caller).ifPresent(problems::add);
             problems.addAll(records.problems(command.definition(), caller));
-            problems.addAll(new JoinSaveRule(jobs.graph()).problems(command.definition()));
+            problems.addAll(new JoinSaveRule(jobs.graph(), jobs::childrenOf)
+                    .problems(command.definition(), job -> caller.may(Role.READ, job)));
             return problems.isEmpty()
                     ? save(command, servers.confined(command.definition(), caller))
                     : new Outcome.Invalid(problems);

@@ -43,8 +43,9 @@ public record ScheduleChangeRecorder(Jobs jobs, Writes writes) {
         }
         if ((!old.schedule().equals(saved.schedule()) || !old.timezone().equals(saved.timezone()))
                 && !old.hasParents()
+                && entry.state().lastDue().isPresent()
                 && !jobs.quarantine().contains(entry.name())
-                && ((old.isHead() && entry.state().lastDue().isPresent()) || isAboveJoinOfInstants(entry))) {
+                && (old.isHead() || isAboveJoinOfInstants(entry))) {
             List<FormerSchedule> former = new ArrayList<>(entry.state().formerSchedules());
             former.add(FormerSchedule.of(entry.job(), now));
             entry.set(entry.state()

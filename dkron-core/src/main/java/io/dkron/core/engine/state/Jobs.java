@@ -134,10 +134,13 @@ public final class Jobs {
         return new PipelineGraph(name -> find(name).map(JobEntry::job), this::timetableOf);
     }
 
-    /** The job may be one with a former schedule. */
+    /** The job may be one with a former schedule, or with one that is not saved yet. */
     private Timetable timetableOf(Job job) {
         JobEntry entry = find(job.name()).orElseThrow();
-        return FormerSchedule.isSame(entry.job(), job) ? entry.timetable() : timetable(job);
+        return FormerSchedule.isSame(entry.job(), job)
+                        && entry.definition().days().equals(job.definition().days())
+                ? entry.timetable()
+                : timetable(job);
     }
 
     public UnitNamer namer() {

@@ -224,7 +224,8 @@ public final class JobDeclarer {
                 problems.add(new Problem("", "its parent " + parent + " could not be declared"));
             }
         }
-        problems.addAll(new JoinSaveRule(jobs.graph()).problems(merged));
+        problems.addAll(
+                new JoinSaveRule(jobs.graph(), jobs::childrenOf).problems(merged, job -> last.containsKey(job.name())));
         return problems.isEmpty()
                 ? saving.refuse(merged, List.of(), Condition.NONE, caller).map(JobDeclarer::text)
                 : Optional.of(text(problems.get(0)));

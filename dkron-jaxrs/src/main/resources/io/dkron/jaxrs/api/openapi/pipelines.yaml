@@ -445,8 +445,8 @@ components:
                 type: string
                 description: >-
                   why it is in this state, such as parents, condition, overlap, inactive, added, not-in-chain-run,
-                  independent-parent, later-instant, incomplete-period, started, period-joined, params-differ, no-timezone, no-round,
-                  runs-under-way, ran-elsewhere, taken-over, outdated, when, missing-key, edited, chain-timeout or marked; lost also for a running step
+                  independent-parent, later-instant, incomplete-period, started, period-joined, params-differ, no-timezone, runs-under-way,
+                  ran-elsewhere, taken-over, outdated, when, missing-key, edited, chain-timeout or marked; lost also for a running step
               waits_for: {type: array, items: {type: string}, description: the parents that have not ended}
               blocked_by:
                 type: array
