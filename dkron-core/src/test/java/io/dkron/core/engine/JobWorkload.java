@@ -80,6 +80,12 @@ final class JobWorkload implements Workload {
     /** Nothing fires any more. The jobs are enabled, since disabling one would drop its queued runs. */
     void endSchedules() {
         client.checkDefinitions(); // before these saves hide a lost one
+        // The parents of a join by round cannot lose their intervals before that join allows it.
+        Optional.ofNullable(cluster.history.jobs().get(JobGenerator.ROUND_JOIN.value()))
+                .map(Job::definition)
+                .filter(join -> !join.get(JobFields.JOIN_NEWEST))
+                .ifPresent(join -> client.saveAndWait(
+                        join.with().set(JobFields.JOIN_NEWEST, true).build()));
         for (Job job : List.copyOf(cluster.history.jobs().values())) {
             JobDefinition.Builder last = job.definition().with().disabled(false).set(JobFields.SUSPEND_AFTER, 0);
             if (!job.definition().hasParents()) {

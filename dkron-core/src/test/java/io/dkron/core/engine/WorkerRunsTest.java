@@ -122,12 +122,16 @@ class WorkerRunsTest {
         a.register(
                 "1",
                 MAIL,
-                "{'name':'log','needs':[{'job':'shop-mail','when':{'sent':'yes'},'optional':true}],"
+                "{'name':'count','needs':[{'job':'shop-mail','when':{'sent':'yes'}}]}",
+                "{'name':'log','needs':[{'job':'shop-mail'},{'job':'shop-count','optional':true}],"
                         + "'params':{'dry':{'inherit':true,'default':'no'}},'when':{'dry':'no'},"
                         + "'allow_failure':true,'chain_timeout':'1d'}");
 
         JobDefinition log = bench.job("shop-log").definition();
-        assertThat(log.needs()).singleElement().matches(Need::optional);
+        assertThat(log.needs())
+                .filteredOn(Need::optional)
+                .singleElement()
+                .matches(need -> need.job().value().equals("shop-count"));
         assertThat(log.get(JobFields.WHEN).allowed()).containsOnlyKeys("dry");
         assertThat(log.get(JobFields.ALLOW_FAILURE)).isTrue();
         assertThat(log.get(JobFields.CHAIN_TIMEOUT)).isEqualTo("24h");
