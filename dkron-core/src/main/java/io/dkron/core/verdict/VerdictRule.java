@@ -3,6 +3,7 @@ package io.dkron.core.verdict;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.execution.UsedRun;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
@@ -135,8 +136,9 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
     }
 
     private Verdict ofSuccess(OutcomeRecord run) {
-        StalenessRule.Freshness freshness =
-                new StalenessRule(run, facts.used(), facts.restored()).decide(runsOfNewParents(run));
+        StalenessRule.Freshness freshness = wasOutdatedByLostParent(run)
+                ? StalenessRule.Freshness.STALE
+                : new StalenessRule(run, facts.used(), facts.restored()).decide(runsOfNewParents(run));
         if (freshness == StalenessRule.Freshness.FRESH || isOff()) {
             String mark = run.mark().isPresent() ? StepReason.MARKED : "";
             return verdict(VerdictState.SUCCESS, run.end().isTolerated() ? StepReason.TOLERATED : mark);
@@ -144,6 +146,16 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
         return freshness == StalenessRule.Freshness.STALE
                 ? verdict(VerdictState.STALE, StepReason.PARENTS)
                 : verdict(VerdictState.UNKNOWN, Verdict.PARENT_EXPIRED);
+    }
+
+    /** A parent's runs are deleted with it. The record of the day still shows whether one of them has outdated this success. */
+    private boolean wasOutdatedByLostParent(OutcomeRecord run) {
+        return !isRestored(run)
+                && run.used().stream()
+                        .filter(used -> used.kind() != UsedRun.Kind.NOTHING)
+                        .anyMatch(used -> facts.used().apply(used.parent()).stream()
+                                .allMatch(parent -> parent.runs().isEmpty()))
+                && facts.isLeftUndoneSince().test(run.stamp().at());
     }
 
     /** The later successes of parents that the job was given after this run. One from before the edit makes no done day undone. */

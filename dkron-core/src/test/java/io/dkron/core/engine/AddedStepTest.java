@@ -10,6 +10,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.undone.UndoneDayReader;
 import io.dkron.core.verdict.VerdictState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -132,6 +133,28 @@ class AddedStepTest extends EditFixture {
         edit("prices", AFTER_EXTRACT);
         edit("left", left);
         bench.delete("rates", false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"extract, left", "prices, prices"})
+    void aStaleStepStaysStaleWhenTheParentThatOutdatedItIsRemovedOrRenamed(String newParent, String start) {
+        beginDay(AFTER_EXTRACT, "'parent_job':'rates'");
+        finishAll("all");
+        bench.pass(Duration.ofSeconds(2));
+        pipeline.resume(chains.newest(), "rates");
+        chains.fail("rates", 1);
+
+        if (newParent.equals("prices")) {
+            edit("prices", AFTER_EXTRACT);
+        }
+        edit("left", "'parent_job':'" + newParent + "'");
+        bench.delete("rates", false);
+
+        assertThat(verdict("left")).isEqualTo("stale parents");
+        assertThat(change()).isEqualTo("step-gone [" + start + "]");
+        assertThat(repairFrom(start)).endsWith("left 03-02");
+        assertThat(verdict("left")).isEqualTo("success");
+        assertThat(change()).isEmpty();
     }
 
     private void insertRightAboveLeft() {
