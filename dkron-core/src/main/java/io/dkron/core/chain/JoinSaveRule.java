@@ -11,44 +11,40 @@ import io.dkron.core.problem.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Refuses a join that would do something other than its author is likely to expect. A stored job may stay as it is. Pure. */
 public record JoinSaveRule(PipelineGraph stored, Function<JobName, Collection<JobName>> children) {
+    private static final JobState UNSAVED = JobState.created("", Instant.EPOCH);
+
     /** @param isVisible whether the caller may learn the name of a job */
     public List<Problem> problems(JobDefinition wanted, Predicate<JobDefinition> isVisible) {
         if (wanted.parents().stream()
                 .anyMatch(parent -> stored.jobs().apply(parent).isEmpty())) {
             return List.of(); // a missing parent has an error of its own
         }
-        return Stream.concat(
-                        ownProblems(wanted).stream(),
-                        joinThatLosesRounds(wanted)
-                                .map(
-                                        join -> new Problem(
-                                                wanted.hasParents()
-                                                        ? wanted.fieldOf(
-                                                                wanted.parents().getFirst())
-                                                        : "schedule",
-                                                "would give the parents of "
-                                                        + (isVisible.test(join.definition())
-                                                                ? join.name()
-                                                                : "a join below it")
-                                                        + " different intervals, so that they share no rounds; first save that join with join_period or join_newest"))
-                                .stream())
-                .toList();
+        List<Problem> problems = new ArrayList<>(ownProblems(wanted));
+        String field = wanted.hasParents() ? wanted.fieldOf(wanted.parents().getFirst()) : "schedule";
+        lostRounds(List.of(wanted), isVisible)
+                .filter(any -> !makesCycle(wanted)) // that has an error of its own
+                .ifPresent(why -> problems.add(new Problem(field, why)));
+        return problems;
+    }
+
+    private boolean makesCycle(JobDefinition wanted) {
+        return wanted.parents().stream().anyMatch(Lineage.reachable(List.of(wanted.name()), children)::contains);
     }
 
     private List<Problem> ownProblems(JobDefinition wanted) {
         if (!(wanted.isSet(JobFields.NEEDS) || wanted.isSet(JobFields.ROUND_STARTS_WITH))) {
             return List.of();
         }
-        List<Problem> problems = of(new Job(wanted, JobState.created("", Instant.EPOCH)));
+        List<Problem> problems = of(new Job(wanted, UNSAVED));
         stored.jobs()
                 .apply(wanted.name())
                 .filter(any -> !problems.isEmpty())
@@ -56,22 +52,43 @@ public record JoinSaveRule(PipelineGraph stored, Function<JobName, Collection<Jo
         return problems;
     }
 
-    /** A join by round below the job that this edit would turn into one of the newest runs. */
-    private Optional<Job> joinThatLosesRounds(JobDefinition wanted) {
-        Optional<Job> old = stored.jobs().apply(wanted.name()).filter(job -> isRetimed(job.definition(), wanted));
-        if (old.isEmpty()) {
+    /** Why these jobs cannot be stored together: a join by round below them would become one of the newest runs. */
+    public Optional<String> lostRounds(List<JobDefinition> wanted, Predicate<JobDefinition> isVisible) {
+        List<JobName> retimed = wanted.stream()
+                .filter(job -> stored.jobs()
+                        .apply(job.name())
+                        .filter(old -> isRetimed(old.definition(), job))
+                        .isPresent())
+                .map(JobDefinition::name)
+                .toList();
+        if (retimed.isEmpty()) {
             return Optional.empty();
         }
-        Set<JobName> below = Lineage.reachable(List.of(wanted.name()), children);
-        if (wanted.parents().stream().anyMatch(below::contains)) {
-            return Optional.empty(); // a cycle has an error of its own
+        Map<JobName, Job> edited = new HashMap<>();
+        for (JobDefinition job : wanted) {
+            JobState state = stored.jobs().apply(job.name()).map(Job::state).orElse(UNSAVED);
+            edited.put(job.name(), new Job(job, state));
         }
-        JoinSaveRule after = new JoinSaveRule(with(new Job(wanted, old.get().state())), children);
-        return below.stream()
-                .filter(name -> !name.equals(wanted.name()))
+        PipelineGraph after = new PipelineGraph(
+                name -> Optional.ofNullable(edited.get(name))
+                        .or(() -> stored.jobs().apply(name)),
+                stored.timetables());
+        return lostRounds(retimed, after, isVisible);
+    }
+
+    /** The same for any edit that gives these jobs other times, such as that of a calendar. Edited joins are not examined. */
+    public Optional<String> lostRounds(
+            Collection<JobName> retimed, PipelineGraph after, Predicate<JobDefinition> isVisible) {
+        JoinSaveRule edited = new JoinSaveRule(after, children);
+        return Lineage.reachable(retimed, children).stream()
                 .flatMap(name -> stored.jobs().apply(name).stream())
-                .filter(join -> after.joinsNewestRunsUnasked(join) && !joinsNewestRunsUnasked(join))
-                .findFirst();
+                .filter(join -> after.jobs().apply(join.name()).equals(Optional.of(join)))
+                .filter(join -> edited.joinsNewestRunsUnasked(join) && !joinsNewestRunsUnasked(join))
+                .findFirst()
+                .map(
+                        join -> "would give the parents of "
+                                + (isVisible.test(join.definition()) ? join.name() : "a join below it")
+                                + " different intervals, so that they share no rounds; first save that join with join_period or join_newest");
     }
 
     private static boolean isRetimed(JobDefinition old, JobDefinition wanted) {

@@ -7,8 +7,15 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobState;
 import io.dkron.core.json.Profile;
+import io.dkron.core.schedule.WorkCalendar;
 import java.nio.charset.StandardCharsets;
+import java.time.LocalDate;
+import java.time.Period;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,17 +38,32 @@ class JoinSaveTest {
         return save("report", fields);
     }
 
-    private String save(String name, String fields) {
+    private Job job(String name, String fields) {
         byte[] json = ("{'name':'" + name + "','executor':'shell'," + fields + "}")
                 .replace('\'', '"')
                 .getBytes(StandardCharsets.UTF_8);
-        var job = JobJson.parse(json, JobJson.Reading.of(Profile.V4, any -> false))
-                .definition();
+        return new Job(
+                JobJson.parse(json, JobJson.Reading.of(Profile.V4, any -> false))
+                        .definition(),
+                JobState.created("old", runs.bench.now));
+    }
+
+    private String restore(Job... jobs) {
+        return answer(runs.queue.ask(request -> new Event.Restore(runs.bench.now, request, List.of(jobs), false)));
+    }
+
+    private String save(String name, String fields) {
+        var job = job(name, fields).definition();
         Outcome outcome = runs.queue.ask(
                 request -> new Event.Save(runs.bench.now, request, job, List.of(), Condition.NONE, false, false));
-        return outcome instanceof Outcome.Invalid invalid
-                ? invalid.problems().getFirst().message()
-                : "saved";
+        return answer(outcome);
+    }
+
+    private static String answer(Outcome outcome) {
+        if (outcome instanceof Outcome.Invalid invalid) {
+            return invalid.problems().getFirst().message();
+        }
+        return outcome.done() ? "saved" : outcome.toString();
     }
 
     @ParameterizedTest
@@ -82,6 +104,41 @@ class JoinSaveTest {
         assertThat(save(job, edit)).isEqualTo("saved");
     }
 
+    private String setHolidays(Stream<LocalDate> days) {
+        Optional<WorkCalendar> calendar = Optional.of(WorkCalendar.of(
+                "closed", Map.of("days", days.map(LocalDate::toString).toList())));
+        return answer(runs.queue.ask(
+                request -> EngineSamples.changeCalendar(runs.bench.now, request, "closed", calendar, Condition.NONE)));
+    }
+
+    @Test
+    void aCalendarMustLeaveAJoinItsRoundsUnlessItsAuthorHasChosen() {
+        String join = "'needs':[{'job':'load'},{'job':'stock'}]";
+        LocalDate today = LocalDate.ofInstant(runs.bench.now, ZoneOffset.UTC);
+        List<LocalDate> everyOtherDay =
+                today.datesUntil(today.plusDays(30), Period.ofDays(2)).toList();
+        assertThat(setHolidays(Stream.of(today.plusDays(2)))).isEqualTo("saved");
+        assertThat(save("sales", daily(2) + ",'exclude':['closed']")).isEqualTo("saved");
+        assertThat(save(join)).isEqualTo("saved");
+
+        assertThat(setHolidays(Stream.of(today.plusDays(2), today.plusDays(4)))).isEqualTo("saved");
+        assertThat(setHolidays(everyOtherDay.stream())).contains("parents of report different intervals");
+
+        assertThat(save(join + ",'join_period':'week'")).isEqualTo("saved");
+        assertThat(setHolidays(everyOtherDay.stream())).isEqualTo("saved");
+    }
+
+    @Test
+    void aRestoreMustLeaveAJoinItsRounds() {
+        assertThat(save("'needs':[{'job':'load'},{'job':'stock'}]")).isEqualTo("saved");
+        Job sales = job("sales", "'schedule':'@hourly'");
+
+        assertThat(restore(sales)).contains("parents of report different intervals");
+        assertThat(restore(job("load", "'parent_job':'new'"), job("new", "'schedule':'@hourly'")))
+                .contains("parents of report different intervals");
+        assertThat(restore(sales, job("stock", "'schedule':'@hourly'"))).isEqualTo("saved");
+    }
+
     @Test
     void aCycleThroughAJoinIsReportedAsOne() {
         assertThat(save("'needs':[{'job':'load'},{'job':'stock'}]")).isEqualTo("saved");
@@ -93,18 +150,7 @@ class JoinSaveTest {
     @Test
     void aStoredJoinOfTheNewestRunsStaysOne() {
         String join = "'needs':[{'job':'sales'},{'job':'rates'}]";
-        var stored = JobJson.parse(
-                        ("{'name':'report','executor':'shell'," + join + "}")
-                                .replace('\'', '"')
-                                .getBytes(StandardCharsets.UTF_8),
-                        JobJson.Reading.of(Profile.V4, any -> false))
-                .definition();
-        assertThat(runs.queue.ask(request -> new Event.Restore(
-                        runs.bench.now,
-                        request,
-                        List.of(new Job(stored, JobState.created("old", runs.bench.now))),
-                        false)))
-                .matches(Outcome::done);
+        assertThat(restore(job("report", join))).isEqualTo("saved");
 
         assertThat(save(join + ",'retries':1")).isEqualTo("saved");
         assertThat(save("rates", "'schedule':'@hourly'")).isEqualTo("saved");

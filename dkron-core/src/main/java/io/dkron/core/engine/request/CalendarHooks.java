@@ -1,5 +1,8 @@
 package io.dkron.core.engine.request;
 
+import io.dkron.core.chain.JoinSaveRule;
+import io.dkron.core.chain.PipelineGraph;
+import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.ScheduleTimetables;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.WorkOwner;
@@ -15,12 +18,14 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.Timetable;
 import io.dkron.core.kind.RecordChange;
 import io.dkron.core.kind.StoredKind;
+import io.dkron.core.problem.Problem;
 import io.dkron.core.schedule.PinnedRun;
 import io.dkron.core.schedule.WorkCalendar;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Moves the next firings of jobs when their calendar changes. */
@@ -31,10 +36,28 @@ public record CalendarHooks(Writes writes, Jobs jobs, Firing firing) implements 
     }
 
     @Override
-    public void apply(RecordChange<WorkCalendar> change, Runnable write, List<JobEntry> users, Instant now) {
+    public Optional<Outcome> refuse(
+            RecordChange<WorkCalendar> change, Optional<WorkCalendar> before, List<JobEntry> users) {
+        Map<String, WorkCalendar> edited = calendarsAfter(change);
+        PipelineGraph stored = jobs.graph();
+        PipelineGraph after = new PipelineGraph(
+                stored.jobs(),
+                job -> new ScheduleTimetables(stored.timetables().apply(job).zone()).of(job, edited));
+        return new JoinSaveRule(stored, jobs::childrenOf)
+                .lostRounds(users.stream().map(JobEntry::name).toList(), after, any -> true)
+                .map(why -> new Outcome.Invalid(List.of(new Problem("days", why))));
+    }
+
+    /** A calendar that has users cannot be deleted, so only a new value matters. */
+    private Map<String, WorkCalendar> calendarsAfter(RecordChange<WorkCalendar> change) {
         Map<String, WorkCalendar> edited = new HashMap<>(jobs.calendars());
-        change.value()
-                .ifPresent(calendar -> edited.put(change.name(), calendar)); // one that has users cannot be deleted
+        change.value().ifPresent(calendar -> edited.put(change.name(), calendar));
+        return edited;
+    }
+
+    @Override
+    public void apply(RecordChange<WorkCalendar> change, Runnable write, List<JobEntry> users, Instant now) {
+        Map<String, WorkCalendar> edited = calendarsAfter(change);
         for (JobEntry entry : users) {
             if (!WorkOwner.of(entry.name()).call(() -> leavesDueRuns(entry, edited, now))) {
                 firing.upTo(entry, now); // by the calendar as it was

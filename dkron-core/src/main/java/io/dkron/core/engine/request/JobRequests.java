@@ -219,8 +219,14 @@ public final class JobRequests {
         if (!problems.isEmpty()) {
             return new Outcome.Invalid(problems);
         }
-        Optional<Outcome> noRoom =
-                jobs.refuse(event.jobs().stream().map(Job::definition).toList(), any -> true);
+        List<JobDefinition> definitions =
+                event.jobs().stream().map(Job::definition).toList();
+        Optional<String> lostRounds = new JoinSaveRule(jobs.graph(), jobs::childrenOf)
+                .lostRounds(definitions, job -> event.request().caller().may(Role.READ, job));
+        if (lostRounds.isPresent()) {
+            return new Outcome.Invalid(List.of(new Problem("jobs", lostRounds.get())));
+        }
+        Optional<Outcome> noRoom = jobs.refuse(definitions, any -> true);
         if (noRoom.isPresent()) {
             return noRoom.get();
         }

@@ -136,11 +136,11 @@ public final class Jobs {
 
     /** The job may be one with a former schedule, or with one that is not saved yet. */
     private Timetable timetableOf(Job job) {
-        JobEntry entry = find(job.name()).orElseThrow();
-        return FormerSchedule.isSame(entry.job(), job)
-                        && entry.definition().days().equals(job.definition().days())
-                ? entry.timetable()
-                : timetable(job);
+        return find(job.name())
+                .filter(entry -> FormerSchedule.isSame(entry.job(), job)
+                        && entry.definition().days().equals(job.definition().days()))
+                .map(JobEntry::timetable)
+                .orElseGet(() -> timetable(job));
     }
 
     public UnitNamer namer() {
