@@ -287,11 +287,13 @@ final class BranchSimulation {
         follow(day, "repair", plan.startedJobs().isEmpty() ? withoutMissingKeys(day, undone) : undone, false);
     }
 
-    /** The steps whose edited condition no longer has the value of their parent or of the parameter. */
+    /** The edited steps that no longer take the value of their parent or of the parameter, or that now need an untaken branch. */
     private List<String> editedAndNowLeftOut(int day) {
         BranchModel model = days.get(day);
         return editedSince.getOrDefault(day, Set.of()).stream()
                 .filter(job -> steps.get(job).onlyDry().equals(Optional.of(!dry))
+                        || steps.get(job).edges().stream()
+                                .anyMatch(edge -> !edge.optional() && model.state(edge.parent()) == State.NOT_NEEDED)
                         || steps.get(job).edges().stream()
                                 .anyMatch(edge -> !edge.modes().isEmpty()
                                         && model.cells

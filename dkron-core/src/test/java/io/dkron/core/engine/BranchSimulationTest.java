@@ -26,6 +26,7 @@ class BranchSimulationTest {
             5160L, // an edited handler that had run below a step that was not reached
             7023L, // a removed condition above a step that never took one of its values
             7166L, // an edited condition below a parent that is yet to be left out
+            40_008L, // an optional parent that becomes required after it was left out
             980_069L); // two stale siblings, of which only one still has its chain run
 
     @Test

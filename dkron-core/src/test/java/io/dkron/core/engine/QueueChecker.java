@@ -155,9 +155,18 @@ final class QueueChecker implements Checker {
         JobName name = run.run().job();
         if (run.run().input().backfill().isPresent()) {
             return; // its verdict is in the record of its backfill
+        } else if (!started && isTakenOver(run, commit)) {
+            return; // the other run does its work, so it is no miss
         }
         commit.job(name, run.run().jobUid())
                 .ifPresent(job -> balance.merge(name, isFiring(run) || !started ? -1L : 0L, Long::sum));
+    }
+
+    private boolean isTakenOver(QueuedRun run, ObservedCommit commit) {
+        return resumed.contains(run.run().input().chain())
+                && commit.put().stream()
+                        .anyMatch(other -> other.job().equals(run.run().job())
+                                && other.input().unit().equals(run.run().input().unit()));
     }
 
     /** It entered and left within one batch. If that was a miss of a manual run, no due instant stands against it. */

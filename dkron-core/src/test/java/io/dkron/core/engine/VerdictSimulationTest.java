@@ -69,7 +69,10 @@ class VerdictSimulationTest {
         int first = Integer.getInteger("dkron.tests.seed", 1);
         return IntStream.concat(
                 IntStream.range(first, first + Integer.getInteger("dkron.verdict.seeds", 6)),
-                IntStream.of(91_000, 91_002)); // a backfill outdates a parent's end that a join has stored
+                IntStream.of(
+                        40_003, // a step runs without inputs, and a rerun takes a queued step over
+                        91_000, // in these two, a backfill outdates a parent's end that a join has stored
+                        91_002));
     }
 
     @ParameterizedTest
