@@ -75,6 +75,15 @@ final class ChainGridCommand extends ApiCommand {
         return Safe.text("changed: " + Fields.text(day, "unit") + ": " + Fields.text(day, "message"));
     }
 
+    /** The days that are undone in followers which the caller may not read. */
+    static List<String> hiddenUndone(Answer grid) {
+        return Fields.strings(grid.object(), "hidden_undone");
+    }
+
+    static String describeHidden(String day) {
+        return "a follower that is hidden from you, for " + day;
+    }
+
     static List<Map<String, Object>> instants(Map<String, Object> job) {
         return Fields.objects(Fields.list(job, "instants"));
     }
@@ -87,6 +96,7 @@ final class ChainGridCommand extends ApiCommand {
         } else {
             table(jobs(answer));
             changed(answer.object()).forEach(day -> out().println(describeChange(day)));
+            hiddenUndone(answer).forEach(day -> out().println(Safe.text("not done: " + describeHidden(day))));
         }
         out().flush();
         return OK;

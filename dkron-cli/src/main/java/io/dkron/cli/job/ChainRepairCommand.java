@@ -2,7 +2,6 @@ package io.dkron.cli.job;
 
 import static io.dkron.cli.job.RepairRounds.rows;
 
-import io.dkron.cli.client.Answer;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
@@ -236,8 +235,7 @@ final class ChainRepairCommand extends ApiCommand {
     }
 
     private RepairResult grid(ApiClient api) {
-        Answer grid = api.ask(ChainGridCommand.request(job, Optional.of(from), Optional.of(to)));
-        return new RepairResult(ChainGridCommand.jobs(grid), ChainGridCommand.changed(grid.object()), include);
+        return new RepairResult(api.ask(ChainGridCommand.request(job, Optional.of(from), Optional.of(to))), include);
     }
 
     private int result(ApiClient api) {

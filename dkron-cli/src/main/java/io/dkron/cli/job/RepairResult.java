@@ -1,5 +1,6 @@
 package io.dkron.cli.job;
 
+import io.dkron.cli.client.Answer;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import java.time.Instant;
@@ -18,13 +19,23 @@ import java.util.stream.Stream;
 final class RepairResult {
     /** A day counts under the first of these that it has, so causes come before their effects. */
     private static final List<String> REASONS = List.of(
-            "changed", "failed", "missed", "cancelled", "unknown", "running", "waiting", "not_reached", "stale");
+            "changed",
+            "failed",
+            "missed",
+            "cancelled",
+            "unknown",
+            "running",
+            "waiting",
+            "not_reached",
+            "stale",
+            "hidden");
 
     private static final Set<String> UNDER_WAY = Set.of("running", "waiting");
     private static final Set<String> ON_REQUEST = Set.of("unknown", "cancelled");
 
     private final List<Map<String, Object>> jobs;
     private final List<Map<String, Object>> changed;
+    private final List<String> hidden;
     private final List<String> included;
     /** Nothing was due before it, as far as the pipeline knows. */
     private final Instant firstRecorded;
@@ -33,9 +44,10 @@ final class RepairResult {
     private final Set<String> notDue;
 
     /** @param included the states that the repair was told to run too */
-    RepairResult(List<Map<String, Object>> jobs, List<Map<String, Object>> changed, List<String> included) {
-        this.jobs = jobs;
-        this.changed = changed;
+    RepairResult(Answer grid, List<String> included) {
+        jobs = ChainGridCommand.jobs(grid);
+        changed = ChainGridCommand.changed(grid.object());
+        hidden = ChainGridCommand.hiddenUndone(grid);
         firstRecorded = jobs.stream()
                 .map(job -> Fields.time(job, "first_recorded").orElse(Instant.MIN))
                 .min(Instant::compareTo)
@@ -58,10 +70,11 @@ final class RepairResult {
 
     /** What is not done, or is still under way. */
     List<String> open() {
-        return jobs.stream()
+        Stream<String> shown = jobs.stream()
                 .flatMap(job -> ChainGridCommand.instants(job).stream()
                         .filter(this::isLeft)
-                        .map(verdict -> describe(Fields.text(job, "name"), verdict)))
+                        .map(verdict -> describe(Fields.text(job, "name"), verdict)));
+        return Stream.concat(shown, hidden.stream().map(ChainGridCommand::describeHidden))
                 .toList();
     }
 
@@ -95,6 +108,7 @@ final class RepairResult {
                 .filter(this::isLeft)
                 .forEach(verdict -> reasonOfDay.merge(
                         Fields.text(verdict, "day"), REASONS.indexOf(Fields.text(verdict, "state")), Math::min));
+        hidden.forEach(day -> reasonOfDay.putIfAbsent(day, REASONS.indexOf("hidden")));
         changed.forEach(day -> reasonOfDay.put(Fields.text(day, "day"), REASONS.indexOf("changed")));
         if (reasonOfDay.isEmpty()) {
             return "nothing is left to repair";

@@ -131,6 +131,16 @@ class PipelineCommandsTest extends CommandTest {
     }
 
     @Test
+    void aRepairFailsWhileAFollowerThatTheCallerMayNotReadIsUndone() {
+        answer("{'starts':[]}", "{'jobs':[],'hidden_undone':['2026-03-02']}");
+
+        assertThat(dkron("chain", "repair", "load", "--from=a", "--to=b")
+                        .ends(1)
+                        .out())
+                .contains("hidden from you, for 2026-03-02", "not repaired: 1 day (1 hidden)");
+    }
+
+    @Test
     void aRepairFailsForChangedDaysAndPrintsOneCommandForAllOfThem() {
         String day = "{'day':'%1$s','unit':'%1$s','start':['import'],'message':'a step is gone'}";
         answer(

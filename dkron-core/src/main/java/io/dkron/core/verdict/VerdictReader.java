@@ -273,6 +273,12 @@ public final class VerdictReader {
                         .isAfter(chain.startedAt()));
     }
 
+    /** Whether this work is undone in a follower that is not among the shown jobs, or in a job below such a follower. */
+    public boolean isUndoneBeyond(Set<JobName> shown, Job job, WorkUnit unit) {
+        return !shown.containsAll(source.dependents().apply(job.name()))
+                && withAllBelow(job, unit).anyMatch(step -> !shown.contains(step.job()) && step.isUndone());
+    }
+
     /** The verdicts of all jobs below this one for its unit, and its own. */
     Stream<Verdict> withAllBelow(Job job, WorkUnit unit) {
         return source.withDescendants(job.name()).stream().map(each -> below(each, job, unit));

@@ -220,6 +220,12 @@ class TeamIsolationIT {
             expect(404, as(team, "GET", path + HIDDEN + "-step", ""));
         }
         assertThat(as(team, "GET", "/v1/pipelines?search=" + HIDDEN, "").json()).isEmpty();
+
+        String grid = "/v1/jobs/iso-first/grid?from=2020-01-01&to=2020-01-01";
+        assertThat(as(team, "GET", grid, "").text())
+                .contains("\"hidden_undone\":[\"2020-01-01\"]")
+                .doesNotContain(HIDDEN);
+        assertThat(as(admin, "GET", grid, "").text()).contains("\"hidden_undone\":[]");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.dkron.jaxrs.api.pipeline;
 import io.dkron.core.access.Role;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.time.Rfc3339;
 import io.dkron.core.verdict.ChangedDay;
@@ -29,6 +30,8 @@ import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The verdicts of all visible jobs of a pipeline. */
@@ -65,7 +68,20 @@ public class GridResource {
                         .map(each -> row(verdicts, each.getKey(), each.getValue()))
                         .toList());
         grid.put("changed", ChangedDayJson.of(changed, new RerunAdvisor(verdicts, call.caller())));
+        grid.put("hidden_undone", hiddenUndone(verdicts, selected));
         return call.ok(Json.write(grid)).build();
+    }
+
+    /** Only the days are told, as a chain run tells its state without its hidden steps. */
+    private static List<String> hiddenUndone(VerdictReader verdicts, Map<Job, List<WorkUnit>> selected) {
+        Set<JobName> shown = selected.keySet().stream().map(Job::name).collect(Collectors.toSet());
+        return selected.entrySet().stream()
+                .flatMap(each ->
+                        each.getValue().stream().filter(unit -> verdicts.isUndoneBeyond(shown, each.getKey(), unit)))
+                .map(unit -> unit.day().toString())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private static Map<String, Object> row(VerdictReader verdicts, Job job, List<WorkUnit> instants) {

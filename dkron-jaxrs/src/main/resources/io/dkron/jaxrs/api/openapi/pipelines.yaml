@@ -318,6 +318,10 @@ paths:
                           description: its first instant that was run or missed, or else its creation; absent if older records have expired
                         instants: {type: array, items: {$ref: '#/components/schemas/Verdict'}}
                   changed: {type: array, items: {$ref: '#/components/schemas/ChangedDay'}}
+                  hidden_undone:
+                    type: array
+                    description: the days that are undone in followers which are hidden from the caller
+                    items: {type: string, format: date}
         default: {$ref: '#/components/responses/Problem'}
 
   /v1/jobs/{job}/repairs:
