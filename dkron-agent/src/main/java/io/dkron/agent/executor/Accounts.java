@@ -1,16 +1,13 @@
 package io.dkron.agent.executor;
 
 import io.dkron.agent.platform.CannotRunException;
-import io.dkron.agent.process.Programs;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Looks up the users and groups that {@code su} names, by {@code getent} and {@code id}, so those of a directory
@@ -111,26 +108,12 @@ final class Accounts {
         if (name.isEmpty() || name.startsWith("-") || name.indexOf('\0') >= 0) {
             return Optional.empty();
         }
-        Process process = Programs.start(Programs.command("/bin/sh", "-c", script, "dkron-accounts", name)
-                .redirectError(ProcessBuilder.Redirect.DISCARD));
-        process.getOutputStream().close();
-        try {
-            if (!process.waitFor(10, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-                throw new IOException("the machine's list of users did not answer within 10 s");
-            }
-            if (process.exitValue() == NOT_FOUND) {
-                return Optional.empty();
-            }
-            if (process.exitValue() != 0) {
-                throw new IOException("getent or id failed with exit status " + process.exitValue());
-            }
-            return Optional.of(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .toList());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
+        SystemPrograms.Result result = SystemPrograms.run(List.of("/bin/sh", "-c", script, "dkron-accounts", name));
+        if (result.status() == NOT_FOUND) {
+            return Optional.empty();
+        } else if (result.status() != 0) {
+            throw new IOException("getent or id failed with exit status " + result.status());
         }
+        return Optional.of(result.output().lines().toList());
     }
 }

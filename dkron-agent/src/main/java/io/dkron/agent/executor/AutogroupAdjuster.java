@@ -91,7 +91,7 @@ final class AutogroupAdjuster {
         }
     }
 
-    /** @return false if the run has no session yet: until {@code setsid}, its group is the supervisor's */
+    /** @return false if the run has not started yet */
     private boolean adjust(ShellRun run) throws IOException {
         Optional<ProcessTable.Entry> first = run.first();
         if (first.isEmpty()) {
@@ -100,9 +100,6 @@ final class AutogroupAdjuster {
         Optional<ProcessTable.Entry> now = ProcessTable.find(first.get().pid()).filter(first.get()::isSame);
         if (now.isEmpty()) {
             return true;
-        }
-        if (now.get().session() != now.get().pid()) {
-            return false;
         }
         Path group = Path.of("/proc", Long.toString(now.get().pid()), "autogroup");
         Files.writeString(group, Integer.toString(nice), StandardOpenOption.WRITE);

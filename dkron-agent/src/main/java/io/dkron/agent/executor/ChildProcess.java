@@ -7,6 +7,7 @@ import io.dkron.agent.platform.CommandInterpreter;
 import io.dkron.agent.platform.LaunchedProcess;
 import io.dkron.agent.platform.ProcessLauncher;
 import io.dkron.agent.process.Programs;
+import io.dkron.agent.supervisor.RunFile;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunOrder;
@@ -80,7 +81,7 @@ final class ChildProcess {
     }
 
     private static File writeInput(RunContext context, byte[] content) throws IOException {
-        Path file = context.directory().resolve("input").toAbsolutePath();
+        Path file = RunFile.INPUT.in(context.directory()).toAbsolutePath();
         PrivateFiles.write(file, content);
         return file.toFile();
     }

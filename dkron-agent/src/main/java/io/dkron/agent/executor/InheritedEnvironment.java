@@ -1,13 +1,15 @@
 package io.dkron.agent.executor;
 
+import io.dkron.agent.libc.Libc;
 import io.dkron.agent.platform.Platform;
 import io.dkron.agent.process.SecretVariables;
 import io.dkron.core.execution.RunVariables;
-import java.util.List;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /**
  * The environment that jobs inherit: the one that the node was started with, without its secrets and the changes made for
@@ -22,24 +24,6 @@ record InheritedEnvironment(Optional<String> locale, String files) {
     static final String LOCALE = "dkron.jobs.locale";
 
     static final String FILES = "dkron.jobs.files";
-
-    private static final Pattern SHELLS_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*|BASH_FUNC_.*");
-
-    /**
-     * Variables of this process whose names a shell may drop ({@code app.mode}), so that they have to be set again for
-     * each job.
-     */
-    static final List<Map.Entry<String, String>> NOT_EXPORTED = notExported(System.getenv());
-
-    static List<Map.Entry<String, String>> notExported(Map<String, String> environment) {
-        Map<String, String> inherited = new TreeMap<>(environment);
-        SecretVariables.removeFrom(inherited);
-        return inherited.entrySet().stream()
-                .filter(variable -> !variable.getKey().startsWith("=")) // cmd.exe's directory of each drive
-                .filter(variable -> !SHELLS_NAME.matcher(variable.getKey()).matches())
-                .map(variable -> Map.entry(variable.getKey(), variable.getValue()))
-                .toList();
-    }
 
     static InheritedEnvironment ofThisProcess() {
         return new InheritedEnvironment(Optional.ofNullable(System.getProperty(LOCALE)), System.getProperty(FILES, ""));
@@ -58,6 +42,20 @@ record InheritedEnvironment(Optional<String> locale, String files) {
         if (Platform.hasPosixProcesses()) {
             addCronVariables(environment);
         }
+    }
+
+    /** By name, each as {@code NAME=value}. A value that is not UTF-8 keeps its bytes, which {@link System#getenv} has lost. Needs Linux. */
+    Map<String, byte[]> variables() {
+        Map<String, byte[]> original = new HashMap<>();
+        Libc.environment().forEach(variable -> original.put(new String(variable, StandardCharsets.UTF_8), variable));
+        Map<String, String> environment = new TreeMap<>(System.getenv());
+        apply(environment);
+        Map<String, byte[]> variables = new LinkedHashMap<>();
+        environment.forEach((name, value) -> {
+            String text = name + "=" + value;
+            variables.put(name, original.getOrDefault(text, text.getBytes(StandardCharsets.UTF_8)));
+        });
+        return variables;
     }
 
     private static void addCronVariables(Map<String, String> environment) {

@@ -1,6 +1,7 @@
 package io.dkron.agent.executor;
 
 import io.dkron.agent.disk.PrivateFiles;
+import io.dkron.agent.supervisor.RunFile;
 import io.dkron.core.execution.RunVariables;
 import io.dkron.core.executor.RunContext;
 import java.io.IOException;
@@ -20,16 +21,16 @@ import java.util.Optional;
  *
  * <p>Usually that is the run's directory. A user given by {@code su} cannot enter it, so such a run gets a directory of its own, in
  * which the user owns these files and can create no others. A link in the run's directory names it, also after a restart of the node.
- * When the job has ended, {@code supervisor.sh} copies the result and the retry file to the run's directory, since this one does not
+ * When the job has ended, the supervisor copies the result and the retry file to the run's directory, since this one does not
  * survive a restart of the machine. Stateless.
  */
 final class JobDirectory {
     private static final Logger LOG = System.getLogger(JobDirectory.class.getName());
     private static final String SCRIPT = "script";
     private static final String PAYLOAD = "payload";
-    private static final String RESULT = "result";
-    private static final String RETRY = "retry";
-    private static final String LINK = "job-directory";
+    private static final String RESULT = RunFile.RESULT.fileName();
+    private static final String RETRY = RunFile.RETRY.fileName();
+    private static final String LINK = RunFile.JOB_DIRECTORY.fileName();
     private static final String PREFIX = "dkron-job-";
 
     /** Better than /tmp, where anybody could place a node_modules that the script would load. */

@@ -1,6 +1,7 @@
 package io.dkron.agent.executor;
 
 import io.dkron.agent.executor.ProcessTable.Entry;
+import io.dkron.agent.libc.Signal;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -45,9 +46,9 @@ final class ProcessTerminator {
     }
 
     /** Sends the first signal: TERM, or KILL if there is no grace. */
-    void signal(Duration grace) {
+    void signal(Duration grace) throws IOException {
         if (!remaining.isEmpty()) {
-            Signals.send(grace.isZero() ? "KILL" : "TERM", leader.pid(), remaining);
+            Signals.send(grace.isZero() ? Signal.KILL : Signal.TERM, leader.pid(), remaining);
         }
     }
 
@@ -73,12 +74,12 @@ final class ProcessTerminator {
             remaining = scan(); // a scan misses the child of a process that forks and ends during it
         }
         if (remaining.isEmpty()) {
-            return !files.isCopyingOutput() || finalWaitIsOver(now);
+            return !files.isOutputOpen() || finalWaitIsOver(now);
         }
         if (now.isBefore(killAt) && remaining.stream().anyMatch(this::mayBeCleaningUp)) {
             return false;
         }
-        Signals.send("KILL", leader.pid(), remaining);
+        Signals.send(Signal.KILL, leader.pid(), remaining);
         if (!finalWaitIsOver(now)) {
             return false;
         }

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -81,7 +80,7 @@ record ShellCommand(
                     "code_page", false, false, "On Windows, the code page of output that is not UTF-8, such as 1252."));
 
     private static final File BASH = new File("/bin/bash");
-    private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
+    static final String NUL_IN_VARIABLE = "exec: environment variable contains NUL";
 
     /** @param directory the run's own */
     static ShellCommand of(RunOrder order, Path directory, Accounts accounts, CommandInterpreter interpreter)
@@ -124,9 +123,6 @@ record ShellCommand(
                 new CommandInterpreter.Request(command, shell, cwd, own, order.variables(), secrets(order), directory));
         List<Map.Entry<String, String>> env = new ArrayList<>(program.env().entrySet());
         user.ifPresent(account -> env.addAll(ofUser(account)));
-        if (!shell) {
-            env.addAll(InheritedEnvironment.NOT_EXPORTED);
-        }
         env.addAll(own);
         env.add(Map.entry("ENV_JOB_NAME", order.job().value()));
         return new ShellCommand(
@@ -142,7 +138,7 @@ record ShellCommand(
                 script.flatMap(JobScript::file));
     }
 
-    /** The values of the run's secrets, by variable. They are no part of {@link #env}, which may be written to a file. */
+    /** The values of the run's secrets, by variable. They are no part of {@link #env}. */
     static Map<String, String> secrets(RunOrder order) {
         Map<String, String> values = new LinkedHashMap<>(SecretUse.variables(order.config()));
         values.replaceAll((variable, secret) -> order.secrets().byName().getOrDefault(secret, ""));
@@ -184,21 +180,10 @@ record ShellCommand(
         List<Map.Entry<String, String>> env = ShellEnv.parse(text);
         if (env.stream()
                 .anyMatch(e -> e.getKey().indexOf('\0') >= 0 || e.getValue().indexOf('\0') >= 0)) {
-            throw new CannotRunException("exec: environment variable contains NUL");
+            throw new CannotRunException(NUL_IN_VARIABLE);
         }
         return env;
     }
-
-    /** Whether a shell can export this name and hand the value on unchanged. */
-    static boolean exportable(String name) {
-        return NAME.matcher(name).matches() && !SPECIAL.matcher(name).matches();
-    }
-
-    private static final Pattern SPECIAL = Pattern.compile("_.*|IFS|OPTIND|OPTARG|OPTERR|LINENO|PPID|UID|EUID|GROUPS"
-            + "|PS[0-9]|PWD|OLDPWD|CDPATH|ENV|MAIL.*|HIST.*|TERM|RANDOM|SRANDOM|SECONDS|EPOCH.*|BASH.*|SHELLOPTS|SHLVL"
-            + "|FUNC.*|DIRSTACK|POSIX.*|LC_.*|LANG|LANGUAGE|PATH|TMOUT|GLOBIGNORE|TZ|FPATH|COLUMNS|LINES|PIPESTATUS|HOSTNAME"
-            + "|HOSTTYPE|MACHTYPE|OSTYPE|COMP_.*|COPROC|READLINE.*|MAPFILE|REPLY|EXECIGNORE|FIGNORE|IGNOREEOF|INPUTRC"
-            + "|TIMEFORMAT|TMPDIR|auto_resume|histchars");
 
     private static Path directory(String text) throws CannotRunException {
         if (text.isEmpty()) {

@@ -3,6 +3,8 @@ package io.dkron.agent.executor;
 import io.dkron.agent.platform.CannotRunException;
 import io.dkron.agent.platform.PosixInterpreter;
 import io.dkron.agent.run.CommandExecutor;
+import io.dkron.agent.run.RunnerSettings;
+import io.dkron.agent.supervisor.SpawnOrder;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.executor.ConfigKey;
@@ -26,27 +28,44 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
- * Runs commands as processes that outlive the node. Each runs in a session of its own under a supervising shell, writes
- * through a pipe into its output file, and is found again after a restart of the node (protocol P13). No thread waits for a process.
+ * Runs commands as processes that outlive the node. Each runs in a session of its own under the node's supervisor, and
+ * is found again after a restart of the node (protocol P13). No thread waits for a process.
  */
 public final class ShellExecutor implements CommandExecutor, AutoCloseable {
     private static final Logger LOG = System.getLogger(ShellExecutor.class.getName());
-    /** A run can fail in every supervisor while probes succeed and other runs end, so that it is never overdue. */
-    private static final Duration MAX_START_RETRY = Duration.ofMinutes(1);
+    static final String CANNOT_START = "shell: cannot start a process: ";
 
     private final Accounts accounts = new Accounts();
     private final LineEndingChecker lineEndings = new LineEndingChecker();
     private final Set<ShellRun> running = ConcurrentHashMap.newKeySet();
-    private final StartMonitor monitor = new StartMonitor();
     /** A run failed to start, perhaps because a helper such as getent could not. */
     private final AtomicBoolean probeWanted = new AtomicBoolean();
 
-    private volatile Optional<SupervisorPool> supervisors = Optional.empty();
-    private volatile Optional<AutogroupAdjuster> autogroups = Optional.empty();
-    private Optional<Future<?>> inspection = Optional.empty();
-    private boolean closed;
+    private volatile Optional<Host> host = Optional.empty();
+
+    /** What all runs of a node have in common. */
+    private record Host(SupervisorManager supervisors, AutogroupAdjuster autogroups, Future<?> inspection) {}
+
+    @Override
+    public void attach(RunnerSettings settings, ScheduledExecutorService workers, InstantSource clock)
+            throws IOException {
+        host = Optional.of(new Host(
+                new SupervisorManager(new SupervisorLauncher(settings), clock),
+                new AutogroupAdjuster(workers, settings.nice()),
+                workers.scheduleWithFixedDelay(this::inspect, 1, 1, TimeUnit.SECONDS)));
+    }
+
+    @Override
+    public void prepare() {
+        supervisors().start();
+    }
+
+    private SupervisorManager supervisors() {
+        return host.orElseThrow().supervisors();
+    }
 
     @Override
     public String name() {
@@ -70,7 +89,7 @@ public final class ShellExecutor implements CommandExecutor, AutoCloseable {
 
     @Override
     public Optional<String> trouble() {
-        return monitor.trouble();
+        return host.flatMap(own -> own.supervisors().trouble());
     }
 
     @Override
@@ -82,23 +101,23 @@ public final class ShellExecutor implements CommandExecutor, AutoCloseable {
     private Run start(RunContext context, boolean claimed) {
         RunFiles files = new RunFiles(context.directory());
         try {
-            SupervisorPool shells = supervisors(context);
             ShellCommand command = JobDirectory.prepare(command(context), context);
+            Supplier<SpawnOrder> order = SpawnOrders.of(command, context.order(), files.directory());
+            files.writeInput(command);
             ShellRun run = run(context, files, command);
-            SecretScript secrets = SecretScript.of(context.order());
-            files.prepare(command, shells.orderScript(), secrets);
+            run.setSpawnOrder(order);
             if (claimed) {
                 files.unclaim();
             }
             track(run);
-            shells.submit(run);
+            supervisors().submit(run);
             run.arm(Duration.ZERO);
             return run;
         } catch (CannotRunException | IOException e) {
             if (e instanceof IOException || context.order().config().containsKey("su")) {
                 probeWanted.set(true);
             }
-            String why = e instanceof IOException ? "shell: cannot start a process: " + e.getMessage() : e.getMessage();
+            String why = e instanceof IOException ? CANNOT_START + e.getMessage() : e.getMessage();
             return failed(context, files, Reason.NOT_STARTED, why);
         }
     }
@@ -124,7 +143,7 @@ public final class ShellExecutor implements CommandExecutor, AutoCloseable {
 
     private void track(ShellRun run) {
         running.add(run);
-        autogroups.ifPresent(groups -> groups.add(run));
+        host.orElseThrow().autogroups().add(run);
         run.result().whenComplete((r, e) -> running.remove(run));
     }
 
@@ -132,15 +151,17 @@ public final class ShellExecutor implements CommandExecutor, AutoCloseable {
     public Optional<Run> adopt(RunContext context) {
         RunFiles files = new RunFiles(context.directory());
         try {
-            startInspection(context); // a run that has begun is found again even if no process can be started
             if (files.readStatus().isEmpty() && files.readClaim().isEmpty()) {
-                return Optional.of(unclaimed(context, files, supervisors(context)));
+                return Optional.of(unclaimed(context, files));
             }
             ShellRun run = adopted(context, files);
             run.foundAgain();
             track(run);
             Optional<RunFiles.Claim> claim = files.readClaim();
             run.watch(); // first, since a run that has ended meanwhile must not time out
+            if (files.isOutputOpen()) {
+                prepare(); // the run's own supervisor may have been killed
+            }
             claim.ifPresent(
                     c -> run.arm(Duration.between(c.at(), Instant.now()))); // a file's time is by the wall clock
             return Optional.of(run);
@@ -151,8 +172,8 @@ public final class ShellExecutor implements CommandExecutor, AutoCloseable {
     }
 
     /** No supervisor started the run. If none can do so later, and the machine was not restarted, it may start now. */
-    private Run unclaimed(RunContext context, RunFiles files, SupervisorPool shells) throws IOException {
-        if (shells.rebooted()) {
+    private Run unclaimed(RunContext context, RunFiles files) throws IOException {
+        if (supervisors().rebooted()) {
             return failed(context, files, Reason.OUTCOME_UNKNOWN, "outcome unknown: the machine was restarted");
         }
         if (context.clock().instant().isAfter(context.order().deadline())) {
@@ -193,77 +214,13 @@ public final class ShellExecutor implements CommandExecutor, AutoCloseable {
         }
     }
 
-    /** What all runs of a node have in common. */
-    private record Host(Path runs, ScheduledExecutorService workers, InstantSource clock, int nice) {
-        static Host of(RunContext context) {
-            return new Host(
-                    context.directory().toAbsolutePath().getParent(),
-                    context.workers(),
-                    context.clock(),
-                    context.nice());
-        }
-    }
-
-    private synchronized void startInspection(RunContext context) {
-        if (inspection.isEmpty() && !closed) {
-            Host host = Host.of(context);
-            autogroups = Optional.of(new AutogroupAdjuster(host.workers(), host.nice()));
-            inspection =
-                    Optional.of(host.workers().scheduleWithFixedDelay(() -> inspect(host), 1, 1, TimeUnit.SECONDS));
-        }
-    }
-
-    private SupervisorPool supervisors(RunContext context) throws IOException {
-        startInspection(context);
-        return supervisors(Host.of(context));
-    }
-
-    private synchronized SupervisorPool supervisors(Host host) throws IOException {
-        if (closed) {
-            throw new IOException("the node stops");
-        }
-        if (supervisors.isEmpty()) {
-            try {
-                supervisors = Optional.of(new SupervisorPool(host.runs(), host.workers(), host.nice(), monitor));
-            } catch (IOException e) {
-                monitor.failed(String.valueOf(e.getMessage()));
-                throw e;
-            }
-        }
-        return supervisors.get();
-    }
-
-    private void probe(Host host) {
+    /** Once a second, for all runs together: whether commands can start, and the memory used. */
+    private void inspect() {
         try {
-            supervisors(host).probe();
-        } catch (IOException e) { // the monitor has reported it
-            LOG.log(Level.DEBUG, "commands still cannot start", e);
-        }
-    }
-
-    private void inspectSupervisors(SupervisorPool shells, Instant now) throws IOException {
-        for (ShellRun run : shells.lost()) {
-            if (run.files().readClaim().isPresent()) {
-                run.watch();
-            } else if (run.startFailed(now).compareTo(MAX_START_RETRY) < 0) {
-                shells.submit(run); // the supervisor died before it began
-            } else {
-                run.giveUp();
+            if (probeWanted.getAndSet(false)) {
+                supervisors().probe();
             }
-        }
-        shells.overdue(now).forEach(ShellRun::giveUp);
-    }
-
-    /** Once a second, for all runs together: supervisors that died, whether commands start again, memory used. */
-    private void inspect(Host host) {
-        try {
-            Optional<SupervisorPool> shells = supervisors;
-            if (shells.isPresent()) {
-                inspectSupervisors(shells.get(), host.clock().instant());
-            }
-            if (probeWanted.getAndSet(false) || trouble().isPresent()) {
-                probe(host);
-            }
+            supervisors().inspect();
             List<ShellRun> limited =
                     running.stream().filter(r -> r.memory().isPresent()).toList();
             if (limited.isEmpty()) {
@@ -292,10 +249,10 @@ public final class ShellExecutor implements CommandExecutor, AutoCloseable {
 
     /** Stops watching the processes; they go on. */
     @Override
-    public synchronized void close() {
-        closed = true;
-        inspection.ifPresent(i -> i.cancel(false));
-        supervisors.ifPresent(SupervisorPool::close);
-        supervisors = Optional.empty();
+    public void close() {
+        host.ifPresent(own -> {
+            own.inspection().cancel(false);
+            own.supervisors().close();
+        });
     }
 }

@@ -1,5 +1,8 @@
 package io.dkron.agent.executor;
 
+import io.dkron.agent.supervisor.ExitStatus;
+import io.dkron.agent.supervisor.RunFile;
+import io.dkron.agent.supervisor.SpawnOrder;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Termination.Reason;
@@ -54,7 +57,8 @@ final class ShellRun implements Run {
     private String remark = "";
     private Optional<Future<?>> timer = Optional.empty();
     private Optional<Instant> goneSince = Optional.empty();
-    private Optional<Instant> firstFailedStart = Optional.empty();
+    private Optional<Instant> blockedSince = Optional.empty();
+    private volatile Optional<Supplier<SpawnOrder>> spawnOrder = Optional.empty();
     private volatile Optional<ProcessTable.Entry> first = Optional.empty();
     private volatile boolean foundAgain;
     /** Why it could not start when it last waited for a supervisor. */
@@ -82,6 +86,29 @@ final class ShellRun implements Run {
 
     RunFiles files() {
         return files;
+    }
+
+    /** See {@link SpawnOrder#run}. */
+    String name() {
+        return files.directory().getFileName().toString();
+    }
+
+    void setSpawnOrder(Supplier<SpawnOrder> order) {
+        spawnOrder = Optional.of(order);
+    }
+
+    /** Empty once it is too late to start. */
+    Optional<SpawnOrder> spawnOrder() {
+        return spawnOrder.filter(any -> !exited).map(Supplier::get);
+    }
+
+    void outputGrew() {
+        context.output().grew();
+    }
+
+    /** No supervisor of this node will tell when the output grows or is closed, so the node has to look. */
+    void shareOutput() {
+        context.output().file();
     }
 
     OptionalLong memory() {
@@ -118,7 +145,8 @@ final class ShellRun implements Run {
 
     /** In 1970 if there is no output file. */
     private Instant lastOutputAt() {
-        return byClock(Instant.ofEpochMilli(context.output().file().toFile().lastModified()));
+        return byClock(Instant.ofEpochMilli(
+                RunFile.OUTPUT.in(files.directory()).toFile().lastModified()));
     }
 
     /** Begins to count its time. */
@@ -148,55 +176,58 @@ final class ShellRun implements Run {
     }
 
     /** The supervisor reports that the run ended. */
-    void supervisorDone() {
-        if (exited) {
-            return;
-        }
-        try {
-            Optional<RunFiles.Status> status = files.readStatus();
-            if (status.isPresent()) {
-                end(status, context.clock().instant(), "");
-            } else {
-                watch(); // it could not be written, or another supervisor has the claim
-            }
-        } catch (IOException e) {
-            fail(Reason.OUTCOME_UNKNOWN, "exit status unknown: " + e.getMessage());
+    void supervisorDone(Optional<ExitStatus> status) {
+        if (status.isPresent()) {
+            end(status, context.clock().instant(), "");
+        } else {
+            watch(); // it is unknown, or another supervisor has the claim
         }
     }
 
     /** Looks after a run that no supervisor will report: found after a restart, or its supervisor was killed. */
     void watch() {
+        shareOutput();
+        keepLooking();
+    }
+
+    private void keepLooking() {
         if (!exited) {
             look();
             if (!exited) {
-                later(LOOK, this::watch, false);
+                later(LOOK, this::keepLooking, false);
             }
         }
     }
 
     private void look() {
         try {
-            Optional<RunFiles.Status> status = files.readStatus();
+            Optional<ExitStatus> status = files.readStatus();
             if (status.isPresent()) {
                 end(status, byClock(files.endedAt()), "");
                 return;
             }
             Optional<RunFiles.Claim> claim = files.readClaim();
-            Optional<ProcessTable.Entry> alive = claim.filter(c -> isThisBoot(c.boot()))
-                    .flatMap(RunFiles.Claim::process)
-                    .flatMap(p -> ProcessTable.find(p.pid()).filter(p::isSame));
-            if (alive.isPresent()) {
+            if (claim.filter(c -> isThisBoot(c.boot()) && isAlive(c)).isPresent()) {
                 goneSince = Optional.empty();
             } else if (claim.isPresent()
                     && !isThisBoot(claim.get().boot())
                     && !claim.get().boot().isEmpty()) {
                 fail(Reason.NODE_STOPPED, "the machine was restarted while it ran");
             } else if (goneFor(SETTLE)) {
+                context.output().lost("its supervisor ended first, so a part of it may be missing");
                 fail(Reason.OUTCOME_UNKNOWN, "exit status unknown: its supervisor was gone when it ended");
             }
         } catch (IOException e) {
             fail(Reason.OUTCOME_UNKNOWN, "exit status unknown: " + e.getMessage());
         }
+    }
+
+    /** A supervisor can be killed after it has started the process, and before the claim names it. */
+    private boolean isAlive(RunFiles.Claim claim) {
+        return claim.process()
+                .map(process ->
+                        ProcessTable.find(process.pid()).filter(process::isSame).isPresent())
+                .orElseGet(files::isOutputOpen);
     }
 
     /** The status comes a moment after the end, so an end without one has to last. */
@@ -216,14 +247,13 @@ final class ShellRun implements Run {
     }
 
     /** It has to wait for this cause, which its result names if it never starts. */
-    void blockedBy(String cause) {
+    synchronized void blockedBy(String cause, Instant now) {
         blockedBy = Optional.of(cause);
+        blockedSince = Optional.of(blockedSince.orElse(now));
     }
 
-    /** Records that its supervisor ended without starting it. @return the time since that first happened */
-    synchronized Duration startFailed(Instant now) {
-        firstFailedStart = Optional.of(firstFailedStart.orElse(now));
-        return Duration.between(firstFailedStart.get(), now);
+    synchronized boolean isBlockedSince(Instant time) {
+        return blockedSince.filter(since -> !since.isAfter(time)).isPresent();
     }
 
     /** Ends a run that no supervisor of this node will get. */
@@ -295,12 +325,12 @@ final class ShellRun implements Run {
         return fileTime.plus(Duration.between(wall, context.clock().instant()));
     }
 
-    private void end(Optional<RunFiles.Status> status, Instant at, String unknown) {
+    private void end(Optional<ExitStatus> status, Instant at, String unknown) {
         boolean cannotRun = status.filter(s -> CANNOT_RUN.contains(s.code())).isPresent();
         exited(at, cannotRun ? hint : NO_HINT, end -> finish(status, end, unknown));
     }
 
-    private void finish(Optional<RunFiles.Status> status, Instant at, String unknown) {
+    private void finish(Optional<ExitStatus> status, Instant at, String unknown) {
         Optional<Reason> stopped;
         String note;
         synchronized (this) {
@@ -310,7 +340,7 @@ final class ShellRun implements Run {
         if (!note.isEmpty()) {
             remark(note);
         }
-        if (files.hasLostOutput()) {
+        if (status.filter(ExitStatus::hasLostOutput).isPresent() || (foundAgain && files.hasLostOutput())) {
             context.output().lost("a part of it could not be written");
         }
         String error = status.map(ShellRun::describe).orElse(unknown);
@@ -322,7 +352,7 @@ final class ShellRun implements Run {
                 .orElse(ended));
     }
 
-    private static Termination termination(RunFiles.Status status) {
+    private static Termination termination(ExitStatus status) {
         if (status.signal().isPresent()) {
             return Termination.of(Reason.SIGNAL);
         }
@@ -332,13 +362,13 @@ final class ShellRun implements Run {
 
     private void remark(String note) {
         try {
-            RunFiles.append(context.output().file(), note + "\n");
+            files.append(note + "\n");
         } catch (IOException e) {
             context.output().lost("its last line could not be written: " + e.getMessage() + ": " + note);
         }
     }
 
-    private static String describe(RunFiles.Status status) {
+    private static String describe(ExitStatus status) {
         if (status.signal().isPresent()) {
             return "signal: " + Signals.name(status.signal().getAsInt());
         }

@@ -1,19 +1,12 @@
 package io.dkron.agent.executor;
 
-import io.dkron.agent.process.Programs;
+import io.dkron.agent.libc.Signal;
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** Signals by name and number. */
 final class Signals {
-    private static final Logger LOG = System.getLogger(Signals.class.getName());
-
     /** As Go's library words them, since clients of Dkron know these. */
     private static final Map<Integer, String> NAMES = Map.ofEntries(
             Map.entry(1, "hangup"),
@@ -38,40 +31,15 @@ final class Signals {
         return NAMES.getOrDefault(signal, "signal " + signal);
     }
 
-    /** Sends TERM or KILL to the processes of a run, even if no process can be started. */
-    static void send(String signal, long group, List<ProcessTable.Entry> tree) {
-        try {
-            sendAtOnce(signal, group, tree);
-        } catch (IOException e) {
-            LOG.log(Level.DEBUG, "kill not started, processes are signalled one by one", e);
-            // Parents first, or a script would go on to its next command when its child ends.
-            tree.stream()
-                    .sorted(Comparator.comparingLong(ProcessTable.Entry::start)
-                            .thenComparingLong(ProcessTable.Entry::pid))
-                    .filter(process -> ProcessTable.find(process.pid())
-                            .filter(process::isSame)
-                            .isPresent())
-                    .flatMap(process -> ProcessHandle.of(process.pid()).stream())
-                    .forEach(signal.equals("KILL") ? ProcessHandle::destroyForcibly : ProcessHandle::destroy);
+    /** The run's process group gets it at once, which also reaches a child that is being forked. */
+    static void send(Signal signal, long group, List<ProcessTable.Entry> tree) throws IOException {
+        if (tree.stream().anyMatch(process -> process.group() == group)) {
+            signal.send(-group);
         }
-    }
-
-    /** Java cannot signal a process group, which also reaches a child that is being forked. */
-    private static void sendAtOnce(String signal, long group, List<ProcessTable.Entry> tree) throws IOException {
-        List<String> targets = new ArrayList<>();
-        if (tree.stream().anyMatch(e -> e.group() == group)) {
-            targets.add("-" + group);
-        }
-        tree.stream().filter(e -> e.group() != group).forEach(e -> targets.add(Long.toString(e.pid())));
-        Process kill =
-                Programs.start(Programs.command("/bin/sh", "-c", "kill -" + signal + " " + String.join(" ", targets))
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .redirectError(ProcessBuilder.Redirect.DISCARD));
-        kill.getOutputStream().close();
-        try {
-            kill.waitFor(5, TimeUnit.SECONDS); // its exit status only tells that some had ended meanwhile
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        for (ProcessTable.Entry process : tree) {
+            if (process.group() != group) {
+                signal.send(process.pid());
+            }
         }
     }
 }

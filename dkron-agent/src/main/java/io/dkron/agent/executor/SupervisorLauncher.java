@@ -1,72 +1,123 @@
 package io.dkron.agent.executor;
 
-import io.dkron.agent.platform.PosixInterpreter;
-import io.dkron.agent.process.Programs;
+import io.dkron.agent.disk.PrivateFiles;
+import io.dkron.agent.libc.CStrings;
+import io.dkron.agent.libc.Descriptor;
+import io.dkron.agent.libc.Spawn;
+import io.dkron.agent.run.RunnerSettings;
+import io.dkron.agent.supervisor.Supervisor;
+import io.dkron.core.job.SecretMatcher;
+import java.io.BufferedOutputStream;
+import java.io.BufferedReader;
+import java.io.DataOutputStream;
+import java.io.File;
+import java.io.FileOutputStream;
+import java.io.FileReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Starts supervising shells, each in a session of its own. Safe for many threads. */
+/** Starts the process of a {@link Supervisor}, with the node's own Java and jars. Safe for many threads. */
 final class SupervisorLauncher {
-    private static final Logger LOG = System.getLogger(SupervisorLauncher.class.getName());
+    private static final List<String> JVM_FLAGS = List.of(
+            "-XX:+IgnoreUnrecognizedVMOptions", // a stock Liberty can run on another JVM than HotSpot
+            "-Xms4m",
+            "-Xmx256m",
+            "-Xmn1m",
+            "-Xss256k",
+            "-Xrs", // leaves the signals blocked
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:CICompilerCount=1",
+            "-XX:-UsePerfData",
+            "-XX:+ExitOnOutOfMemoryError",
+            // Its memory has secrets.
+            "-XX:+DisableAttachMechanism",
+            "-XX:+SuppressFatalErrorMessage",
+            "-XX:-CreateCoredumpOnCrash",
+            "--enable-native-access=ALL-UNNAMED");
 
-    private final SupervisorDirectory directory;
-    private final OrderScript orderScript = OrderScript.ofThisMachine();
-    private final String script;
-    private final List<String> shell;
-    private final InheritedEnvironment environment = InheritedEnvironment.ofThisProcess();
+    /** Orders have the environments of commands. Options that the node's variables give every JVM are not for this one. */
+    private static final List<String> VARIABLES = List.of("LC_ALL", "LC_CTYPE", "LANG", "LOCPATH", "LD_LIBRARY_PATH");
 
-    SupervisorLauncher(SupervisorDirectory directory, int nice) throws IOException {
-        this.directory = directory;
-        this.shell = shell(nice);
-        try (InputStream in = SupervisorLauncher.class.getResourceAsStream("supervisor.sh")) {
-            this.script = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    record Child(int pid, DataOutputStream orders, BufferedReader events) {}
+
+    private final RunnerSettings settings;
+
+    /** It has the id of the machine's boot during which a supervisor last started here. */
+    private final Path bootFile;
+
+    private final boolean rebooted;
+
+    SupervisorLauncher(RunnerSettings settings) throws IOException {
+        this.settings = settings;
+        bootFile = settings.directory().resolve("supervisors").resolve("boot");
+        rebooted = Files.exists(bootFile) && !Files.readString(bootFile).equals(RunFiles.bootId());
+    }
+
+    /** Whether the machine was restarted since a node last ran here. Claims are not forced to disk, so they may be lost then. */
+    boolean rebooted() {
+        return rebooted;
+    }
+
+    Child start() throws IOException {
+        PrivateFiles.folder(bootFile.getParent());
+        Files.writeString(
+                PrivateFiles.file(bootFile), RunFiles.bootId(), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        try (Descriptor.Pipe orders = Descriptor.pipe();
+                Descriptor.Pipe events = Descriptor.pipe();
+                Spawn spawn = new Spawn()) {
+            int pid = spawn.duplicate(orders.reader().number(), 0)
+                    .duplicate(events.writer().number(), 1)
+                    .duplicate(1, 2)
+                    .closeOtherFiles()
+                    .changeDirectory(Path.of("/"))
+                    .block(Supervisor.BLOCKED_SIGNALS)
+                    .start(java, arguments(java), environment());
+            return new Child(
+                    pid,
+                    new DataOutputStream(new BufferedOutputStream(
+                            new FileOutputStream(orders.writer().link().toFile()))),
+                    new BufferedReader(new FileReader(events.reader().link().toFile(), StandardCharsets.UTF_8)));
+        } catch (IOException e) {
+            throw new IOException("cannot start " + java + ": " + e.getMessage(), e);
         }
     }
 
-    /** Runs inherit the priority of their supervisor, so it costs them no further program. */
-    private static List<String> shell(int nice) {
-        Optional<Path> program = PosixInterpreter.find("nice");
-        if (nice > 0 && program.isEmpty()) {
-            LOG.log(Level.WARNING, "job-nice is not applied: nice not found in $PATH; install coreutils");
-        }
-        return nice > 0 && program.isPresent()
-                ? List.of(program.get().toString(), "-n", Integer.toString(nice), "/bin/sh")
-                : List.of("/bin/sh");
-    }
-
-    /** Writes what the shells execute. */
-    OrderScript orderScript() {
-        return orderScript;
-    }
-
-    /** Makes the pipe to a shell that {@link #start} will start. */
-    Supervisor prepare(int number) throws IOException {
-        Path orders = directory.orders(number);
-        SystemPrograms.mkfifo(orders, "600");
-        return new Supervisor(number, orders);
-    }
-
-    /** Returns once the shell is started; it says hello by an event when it is ready. */
-    void start(Supervisor supervisor) throws IOException {
-        List<String> words = new ArrayList<>(List.of(orderScript.setsid().toString(), "-f"));
-        words.addAll(shell);
+    private CStrings arguments(Path java) throws IOException {
+        List<String> words = new ArrayList<>(List.of(java.toString()));
+        words.addAll(JVM_FLAGS);
         words.addAll(List.of(
-                "-c",
-                script,
-                "dkron-supervisor",
-                directory.orders(supervisor.number()).toString(),
-                directory.events().toString(),
-                Integer.toString(supervisor.number()),
-                environment.files()));
-        ProcessBuilder command = Programs.command(words.toArray(String[]::new));
-        environment.apply(command.environment());
-        SystemPrograms.run(command);
+                "-cp",
+                // The jar of the main class comes last, so that the JVM opens both at its start.
+                jarOf(SecretMatcher.class) + File.pathSeparator + jarOf(Supervisor.class),
+                Supervisor.class.getName(),
+                Integer.toString(settings.nice()),
+                InheritedEnvironment.ofThisProcess().files(),
+                settings.directory().toAbsolutePath().toString(),
+                settings.kept().toAbsolutePath().toString()));
+        return CStrings.of(words);
+    }
+
+    private static Path jarOf(Class<?> type) throws IOException {
+        try {
+            return Path.of(
+                    type.getProtectionDomain().getCodeSource().getLocation().toURI());
+        } catch (URISyntaxException e) {
+            throw new IOException("cannot find the jar of " + type.getName(), e);
+        }
+    }
+
+    private static CStrings environment() {
+        return CStrings.of(VARIABLES.stream()
+                .flatMap(name -> Stream.ofNullable(System.getenv(name)).map(value -> name + "=" + value))
+                .toList());
     }
 }

@@ -1,39 +1,77 @@
 package io.dkron.agent.executor;
 
-import io.dkron.agent.process.Programs;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
-/** Programs of this machine by which runs are started. Stateless. */
+import io.dkron.agent.libc.CStrings;
+import io.dkron.agent.libc.Descriptor;
+import io.dkron.agent.libc.Libc;
+import io.dkron.agent.libc.Signal;
+import io.dkron.agent.libc.Spawn;
+import io.dkron.agent.supervisor.ExitStatus;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Runs the short programs that the shell executor needs for itself. Unlike {@link ProcessBuilder}, it survives an update of Java. */
 final class SystemPrograms {
-    private static final int MOST_SECONDS = 10;
+    private static final int MAX_SILENCE_SECONDS = 10;
+    private static final int BUFFER_BYTES = 8192;
+    private static final short POLLIN = 1;
+
+    record Result(int status, String output) {}
 
     private SystemPrograms() {}
 
-    /** Makes a named pipe. @param mode its permissions, in octal */
-    static void mkfifo(Path path, String mode) throws IOException {
-        run(Programs.command("mkfifo", "-m", mode, path.toString()));
+    /**
+     * @param words the first is a path
+     * @throws IOException if it cannot start, or neither prints nor ends for 10 s
+     */
+    static Result run(List<String> words) throws IOException {
+        Descriptor.Pipe pipe = Descriptor.pipe();
+        try (Descriptor reader = pipe.reader()) {
+            int pid;
+            try (Descriptor writer = pipe.writer();
+                    Spawn spawn = new Spawn()) {
+                pid = spawn.duplicate(writer.number(), 1)
+                        .open(0, Spawn.NULL_DEVICE, Descriptor.O_RDONLY)
+                        .open(2, Spawn.NULL_DEVICE, Descriptor.O_WRONLY)
+                        .closeOtherFiles()
+                        .start(
+                                Path.of(words.getFirst()),
+                                CStrings.of(words),
+                                CStrings.ofBytes(InheritedEnvironment.ofThisProcess()
+                                        .variables()
+                                        .values()));
+            }
+            try {
+                String output = readAll(reader);
+                return new Result(ExitStatus.ofWait(Spawn.await(pid)).code(), output);
+            } catch (IOException e) {
+                Signal.KILL.send(-pid);
+                Spawn.await(pid);
+                throw e;
+            }
+        }
     }
 
-    /** Runs a program without input and output. @throws IOException when it fails, or does not end within 10 s */
-    static void run(ProcessBuilder builder) throws IOException {
-        String name = builder.command().get(0);
-        Process process = Programs.start(builder.redirectInput(
-                        ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.DISCARD));
-        try {
-            if (!process.waitFor(MOST_SECONDS, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-                throw new IOException(name + " did not end within " + MOST_SECONDS + " s");
+    private static String readAll(Descriptor reader) throws IOException {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment pollfd = arena.allocateFrom(JAVA_INT, reader.number(), 0);
+            pollfd.set(JAVA_SHORT, JAVA_INT.byteSize(), POLLIN);
+            while (Libc.POLL.call(pollfd.address(), 1, MAX_SILENCE_SECONDS * 1000L) > 0) {
+                byte[] part = reader.read(BUFFER_BYTES);
+                if (part.length == 0) {
+                    return output.toString(StandardCharsets.UTF_8);
+                }
+                output.writeBytes(part);
             }
-            if (process.exitValue() != 0) {
-                throw new IOException(name + " failed with exit status " + process.exitValue());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
         }
+        throw new IOException("no answer within " + MAX_SILENCE_SECONDS + " s");
     }
 }

@@ -140,6 +140,7 @@ public final class AgentNode {
                 host.clock(),
                 reporter::wake);
         runner.start();
+        runner.prepareCommands();
         reporter.wake();
         List<BindableService> services = new ArrayList<>(host.services());
         services.add(new MemberService(runner, host.leave()));

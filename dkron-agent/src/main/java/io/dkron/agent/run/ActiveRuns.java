@@ -87,6 +87,7 @@ final class ActiveRuns {
     private Collection<OutputFile> files() {
         return runs.values().stream()
                 .flatMap(run -> run.printed().onDisk().stream())
+                .filter(OutputFile::mayGrow)
                 .toList();
     }
 
@@ -171,7 +172,7 @@ final class ActiveRuns {
     void adopt(AcceptedRun accepted) {
         RunOrder order = accepted.order();
         ActiveRun run = add(accepted);
-        run.directory(); // with what it printed before
+        run.printed().file(); // with what it printed before, and processes may have it open
         Optional<Executor> executor = executor(order);
         if (executor.isEmpty()) {
             if (order.executor().equals(KubernetesConfig.EXECUTOR)) {

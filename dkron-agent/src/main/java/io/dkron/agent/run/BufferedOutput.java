@@ -32,19 +32,19 @@ final class BufferedOutput implements RunContext.OutputSink {
     private final OutputFile file;
     private final long most;
     private final ScheduledExecutorService workers;
-    private final Runnable onMoved;
+    private final Runnable onGrowth;
     private byte[] buffer = NONE;
     private Optional<Future<?>> timer = Optional.empty();
     private boolean ended;
     private volatile boolean onDisk;
 
-    /** @param onMoved called once the output is on the disk */
-    BufferedOutput(Path directory, RunnerSettings settings, ScheduledExecutorService workers, Runnable onMoved) {
+    /** @param onGrowth called when the file may begin to grow */
+    BufferedOutput(Path directory, RunnerSettings settings, ScheduledExecutorService workers, Runnable onGrowth) {
         this.directory = directory;
-        this.file = new OutputFile(directory, settings.outputMax());
+        this.file = new OutputFile(directory, settings.outputMax(), false);
         this.most = Math.min(MOST, Math.min(settings.outputLimit(), settings.outputMax()));
         this.workers = workers;
-        this.onMoved = onMoved;
+        this.onGrowth = onGrowth;
     }
 
     /**
@@ -64,7 +64,6 @@ final class BufferedOutput implements RunContext.OutputSink {
             }
             buffer = NONE;
             onDisk = true;
-            onMoved.run();
         }
         return directory;
     }
@@ -79,6 +78,7 @@ final class BufferedOutput implements RunContext.OutputSink {
         if (onDisk || length > most - buffer.length) {
             move();
             file.write(bytes, offset, length); // without a directory it counts them as lost
+            grew();
         } else if (!ended) {
             int before = buffer.length;
             buffer = Arrays.copyOf(buffer, before + length);
@@ -108,7 +108,15 @@ final class BufferedOutput implements RunContext.OutputSink {
     @Override
     public Path file() {
         directory();
+        file.share();
+        onGrowth.run();
         return file.file();
+    }
+
+    @Override
+    public void grew() {
+        file.grew();
+        onGrowth.run();
     }
 
     @Override

@@ -117,6 +117,12 @@ final class EndedRunOutputs {
         all.put(directory, new Left(directory, new OutputFile(directory, most), whose, false, Held.UNKNOWN));
     }
 
+    /** See {@link OutputFile#isShared}. */
+    boolean isShared(Path directory) {
+        Left left = all.get(directory);
+        return left == null || left.file().isShared();
+    }
+
     /** The archive has its files now. */
     void forget(Path directory) {
         all.remove(directory);
@@ -126,7 +132,7 @@ final class EndedRunOutputs {
     List<OutputFile> growing() {
         List<OutputFile> files = new ArrayList<>(all.size());
         for (Left left : all.values()) {
-            if (left.held() != Held.NO) {
+            if (left.held() != Held.NO && left.file().isShared()) {
                 files.add(left.file());
             }
         }
@@ -202,7 +208,7 @@ final class EndedRunOutputs {
                 DurableText.replace(
                         left.directory().resolve(MARK), left.mark().get().text(0));
             }
-            RunDirectories.deleteAllBut(left.directory(), Set.of("output", OutputFile.CUT, MARK));
+            RunDirectories.deleteAllButOutput(left.directory(), MARK);
         } catch (IOException e) { // the next start of the node finds it, but cannot assign it
             LOG.log(
                     Level.WARNING,

@@ -1,8 +1,8 @@
 package io.dkron.agent.run;
 
 import io.dkron.agent.platform.Platform;
+import io.dkron.agent.supervisor.RunFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -11,13 +11,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the processes that have outputs open, from {@code /proc}. Only root sees those of other users. */
 final class OpenOutputs {
     private static final Path PROC = Path.of("/proc");
     private static final String SELF = Long.toString(ProcessHandle.current().pid());
-    private static final String OUTPUT = "/output";
-    private static final String COPIER_INPUT = "fd/8"; // see supervisor.sh
+    private static final Set<String> FILES = Stream.concat(Stream.of(RunFile.OUTPUT), RunFile.PIPES.stream())
+            .map(RunFile::fileName)
+            .collect(Collectors.toUnmodifiableSet());
     private static final int MOST_PASSES = 5;
 
     private OpenOutputs() {}
@@ -36,7 +39,7 @@ final class OpenOutputs {
             roots.put(parent.toRealPath() + "/", parent);
         }
         Map<Path, String> found = new HashMap<>();
-        Map<String, String> pipeUsers = new HashMap<>();
+        Map<Path, String> printing = new HashMap<>();
         Set<String> seen = new HashSet<>(Set.of(SELF));
         // A process that started during a pass may have got the file from one that ended before the pass reached it.
         boolean fresh = true;
@@ -45,33 +48,29 @@ final class OpenOutputs {
             for (String process : names(PROC)) {
                 if (Character.isDigit(process.charAt(0)) && seen.add(process)) {
                     fresh = true;
-                    look(process, roots, found, pipeUsers);
+                    look(process, roots, found, printing);
                 }
             }
         }
-        // The process that has the file open is a copier. The operator needs the one that writes into its pipe.
-        for (Map.Entry<Path, String> holder : found.entrySet()) {
-            String pipe = target(PROC.resolve(holder.getValue()).resolve(COPIER_INPUT));
-            holder.setValue(pipeUsers.getOrDefault(pipe, holder.getValue()));
-        }
+        found.putAll(printing); // the supervisor has it open too, but the operator needs the other process
         return found;
     }
 
     private static void look(
-            String process, Map<String, Path> roots, Map<Path, String> found, Map<String, String> pipeUsers)
+            String process, Map<String, Path> roots, Map<Path, String> found, Map<Path, String> printing)
             throws IOException {
         Path open = PROC.resolve(process).resolve("fd");
         for (String number : names(open)) {
             String target = target(open.resolve(number));
-            if (target.endsWith(OUTPUT)) {
-                for (Map.Entry<String, Path> root : roots.entrySet()) {
-                    if (target.startsWith(root.getKey()) && !cuts(process)) {
-                        String name = target.substring(root.getKey().length(), target.length() - OUTPUT.length());
-                        found.putIfAbsent(root.getValue().resolve(name), process);
-                    }
+            int slash = target.lastIndexOf('/');
+            for (Map.Entry<String, Path> root : roots.entrySet()) {
+                if (slash > root.getKey().length()
+                        && target.startsWith(root.getKey())
+                        && FILES.contains(target.substring(slash + 1))) {
+                    Path directory = root.getValue()
+                            .resolve(target.substring(root.getKey().length(), slash));
+                    (number.equals("1") || number.equals("2") ? printing : found).putIfAbsent(directory, process);
                 }
-            } else if (target.contains("pipe") && (number.equals("1") || number.equals("2"))) {
-                pipeUsers.putIfAbsent(target, process);
             }
         }
     }
@@ -88,17 +87,6 @@ final class OpenOutputs {
             return ""; // closed meanwhile
         } catch (java.nio.file.FileSystemException e) {
             return ""; // the process ended or became another user's meanwhile
-        }
-    }
-
-    /** Whether this is a process by which the node itself cuts an output. */
-    private static boolean cuts(String process) {
-        try {
-            return new String(Files.readAllBytes(PROC.resolve(process).resolve("comm")), StandardCharsets.ISO_8859_1)
-                    .strip()
-                    .equals("fallocate");
-        } catch (IOException e) {
-            return true; // it ended
         }
     }
 }

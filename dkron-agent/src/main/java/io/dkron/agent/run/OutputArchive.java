@@ -5,8 +5,6 @@ import io.dkron.agent.disk.PrivateFiles;
 import io.dkron.agent.platform.Platform;
 import io.dkron.core.execution.LogLimits;
 import io.dkron.core.execution.RunKey;
-import io.dkron.core.execution.RunOrder;
-import io.dkron.core.execution.RunReport;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -120,14 +118,11 @@ final class OutputArchive {
      * Takes over the output of a run that ended.
      *
      * @param run its directory
+     * @param mark it holds the limits
+     * @param isShared see {@link OutputFile#isShared}
      * @return whether it is kept here now; if not, since it is empty or that failed, the directory is unchanged
      */
-    boolean keep(Path run, RunOrder order, RunReport report) {
-        return keep(run, OutputMetadata.of(order, report.finishedAt(), report.error()));
-    }
-
-    /** As the other method, for an output whose metadata is known; the metadata holds the limits. */
-    synchronized boolean keep(Path run, OutputMetadata mark) {
+    synchronized boolean keep(Path run, OutputMetadata mark, boolean isShared) {
         if (logs.containsKey(mark.key())) {
             return true; // the node ended before its journal had forgotten the run
         }
@@ -136,13 +131,15 @@ final class OutputArchive {
             return false;
         }
         try {
-            file.cut(Long.MAX_VALUE, false);
+            file.cut(Long.MAX_VALUE);
             String number = mark.execution().substring(0, mark.execution().indexOf('-'));
             Log log = new Log(directory.resolve(run.getFileName() + "-" + number), mark, file.kept());
-            RunDirectories.deleteAllBut(run, Set.of("output", OutputFile.CUT));
+            RunDirectories.deleteAllButOutput(run, MARK);
             DurableText.replace(run.resolve(MARK), mark.text(log.kept()));
             Platform.files().replace(run, log.directory());
-            growing.put(log.directory(), new OutputFile(log.directory(), mostOf(log.limits())));
+            if (isShared) {
+                growing.put(log.directory(), new OutputFile(log.directory(), mostOf(log.limits())));
+            }
             add(log);
             shrink(log.job());
             return true;

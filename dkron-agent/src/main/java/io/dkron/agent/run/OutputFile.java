@@ -1,8 +1,10 @@
 package io.dkron.agent.run;
 
 import io.dkron.agent.disk.PrivateFiles;
+import io.dkron.agent.libc.Descriptor;
+import io.dkron.agent.libc.Libc;
 import io.dkron.agent.platform.Platform;
-import io.dkron.agent.process.Programs;
+import io.dkron.agent.supervisor.RunFile;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.executor.RunContext;
 import java.io.File;
@@ -34,6 +36,12 @@ final class OutputFile implements RunContext.OutputSink {
     private static final long BLOCK = 4096;
     private static final long REWRITTEN = 1 << 20;
 
+    /** The supervisor reports growth once a second. */
+    private static final long CHECKED_AFTER_GROWTH = TimeUnit.SECONDS.toNanos(2);
+
+    /** FALLOC_FL_KEEP_SIZE and FALLOC_FL_PUNCH_HOLE. */
+    private static final int PUNCH_HOLE = 0x01 | 0x02;
+
     private final Path path;
     private final File file;
     private final long max;
@@ -44,8 +52,18 @@ final class OutputFile implements RunContext.OutputSink {
     private boolean holesFail = !Platform.hasProcFileSystem();
     private long unwritten;
 
+    /** Whether processes may have it open that nobody reports on. */
+    private volatile boolean isShared;
+
+    private volatile long grewAt = System.nanoTime() - CHECKED_AFTER_GROWTH;
+
     OutputFile(Path directory, long max) {
-        this.path = directory.resolve("output");
+        this(directory, max, true);
+    }
+
+    OutputFile(Path directory, long max, boolean isShared) {
+        this.isShared = isShared;
+        this.path = RunFile.OUTPUT.in(directory);
         this.file = path.toFile();
         this.max = max;
     }
@@ -68,6 +86,24 @@ final class OutputFile implements RunContext.OutputSink {
     @Override
     public Path file() {
         return path;
+    }
+
+    void share() {
+        isShared = true;
+    }
+
+    boolean isShared() {
+        return isShared;
+    }
+
+    @Override
+    public void grew() {
+        grewAt = System.nanoTime();
+    }
+
+    /** Whether its size has to be checked. */
+    boolean mayGrow() {
+        return isShared || System.nanoTime() - grewAt < CHECKED_AFTER_GROWTH;
     }
 
     @Override
@@ -163,16 +199,12 @@ final class OutputFile implements RunContext.OutputSink {
         return (size - most) / BLOCK * BLOCK - freed(size);
     }
 
-    /**
-     * Frees the disk space of all but the last {@code room} bytes; of fewer if the limit is less.
-     *
-     * @param urgent whether to do so at once by rewriting the file, which starts no process
-     */
-    synchronized void cut(long room, boolean urgent) {
+    /** Frees the disk space of all but the last {@code room} bytes; of fewer if the limit is less. */
+    synchronized void cut(long room) {
         long size = size();
         long keepFrom = (size - Math.min(max, room)) / BLOCK * BLOCK;
         if (size > Math.min(max, room) && keepFrom > freed(size)) {
-            free(keepFrom, size, urgent);
+            free(keepFrom, size);
         }
     }
 
@@ -182,9 +214,9 @@ final class OutputFile implements RunContext.OutputSink {
         return size - Math.max(0, first(size));
     }
 
-    private void free(long keepFrom, long size, boolean urgent) {
+    private void free(long keepFrom, long size) {
         try {
-            if (urgent || holesFail || !punch(keepFrom)) {
+            if (holesFail || !punch(keepFrom)) {
                 rewrite(Math.max(keepFrom, size - REWRITTEN));
             } else {
                 freed = keepFrom;
@@ -197,38 +229,20 @@ final class OutputFile implements RunContext.OutputSink {
         }
     }
 
-    private boolean punch(long keepFrom) {
-        String why;
-        try {
-            Process punch = Programs.start(Programs.command(
-                            "fallocate",
-                            "--punch-hole",
-                            "--offset",
-                            Long.toString(freed),
-                            "--length",
-                            Long.toString(keepFrom - freed),
-                            path.toString())
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD));
-            punch.getOutputStream().close();
-            if (punch.waitFor(30, TimeUnit.SECONDS) && (punch.exitValue() == 0 || !file.exists())) {
-                return true;
+    private boolean punch(long keepFrom) throws IOException {
+        try (Descriptor output = Descriptor.open(path, Descriptor.O_WRONLY | Descriptor.O_NONBLOCK)) {
+            int errno = -Libc.FALLOCATE.attempt(output.number(), PUNCH_HOLE, freed, keepFrom - freed);
+            holesFail = errno != 0;
+            if (holesFail) {
+                LOG.log(
+                        Level.WARNING,
+                        "output cannot be cut by a hole in its file, it is rewritten each time instead, which may lose lines;"
+                                + " use a file system with holes file={0} cause=\"{1}\"",
+                        path,
+                        Libc.FALLOCATE.failure(errno).reason());
             }
-            why = "fallocate failed";
-        } catch (IOException e) {
-            why = e.getMessage();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            why = "interrupted";
+            return !holesFail;
         }
-        holesFail = !Thread.currentThread().isInterrupted();
-        LOG.log(
-                Level.WARNING,
-                "output cannot be cut by a hole in its file, it is rewritten each time instead, which may lose lines;"
-                        + " use a file system with holes, and fallocate of util-linux file={0} cause=\"{1}\"",
-                path,
-                why);
-        return false;
     }
 
     /**

@@ -11,20 +11,17 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Cuts outputs while processes write them. A thread checks the sizes of all outputs again and again. After each check
+ * Cuts outputs while processes write them. A thread checks the sizes of the outputs that may grow, and sleeps while there are none. After each check
  * it pauses for 50 times the processor time that a check takes, at least 10 ms, so checks take 2 % of a core however
  * many outputs there are. Outputs that it had to cut are checked every 10 ms, and all of them at once when much of the
  * free disk space is gone since the last check. On a small disk an output may have less than its limit: a sixteenth of
- * the space that is free beyond {@link #SPARE}, but at least {@code least}. With less than {@link #TIGHT} free, outputs
- * are cut without starting a process, even if that loses some lines.
+ * the space that is free beyond {@link #SPARE}, but at least {@code least}.
  */
 final class OutputLimiter implements AutoCloseable {
     /** Disk space that outputs leave free, unless very many are written at a time. */
     static final long SPARE = 128L << 20;
 
-    /**
-     * With less free outputs are cut at once. Starting a process takes 2 to 20 ms, in which a few jobs write 100 MB.
-     */
+    /** With less free, large outputs are checked ten times as often. A few jobs write 100 MB in 10 ms. */
     private static final long TIGHT = 3 * SPARE;
 
     private static final Logger LOG = System.getLogger(OutputLimiter.class.getName());
@@ -104,7 +101,7 @@ final class OutputLimiter implements AutoCloseable {
         busy.values().removeIf(cut -> now - cut > QUIET);
         for (Map.Entry<OutputFile, Long> each : busy.entrySet()) {
             if (each.getKey().isOver(room)) {
-                each.getKey().cut(room, disk.free() < TIGHT);
+                each.getKey().cut(room);
                 each.setValue(now);
             }
         }
@@ -127,7 +124,7 @@ final class OutputLimiter implements AutoCloseable {
 
     /**
      * Notes in the output of a run that just ended if the disk is full, and cuts what was printed beyond the limit since
-     * the last check. That starts a process and waits for it; an output within its limit costs some microseconds.
+     * the last check.
      */
     void ended(OutputFile output) {
         if (disk.full()) {
@@ -135,7 +132,7 @@ final class OutputLimiter implements AutoCloseable {
         }
         long free = disk.free();
         if (output.isOver(room(free))) {
-            output.cut(room(free), free < TIGHT);
+            output.cut(room(free));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.dkron.agent.run;
 
+import io.dkron.agent.supervisor.RunFile;
 import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.job.SecretUse;
@@ -11,10 +12,7 @@ import java.util.regex.Pattern;
 
 /** Reads the result that a run has written to its file. Stateless. */
 final class ResultFileReader {
-    /** The copy in which {@code supervisor.sh} has masked the run's secrets. */
-    private static final String MASKED_COPY = "result-masked";
-
-    /** The forms in which the supervisor does not recognise a secret: UTF-16, UTF-32, and JSON's optional escapes. */
+    /** The forms in which a supervisor may not recognise a secret: UTF-16, UTF-32, and JSON's optional escapes. */
     private static final Pattern UNCHECKED = Pattern.compile("\\x00|\\\\[u/]");
 
     private ResultFileReader() {}
@@ -39,11 +37,11 @@ final class ResultFileReader {
     }
 
     /**
-     * A restarted node has forgotten the run's secrets, but the shell that supervises the run still had them at its end. A copy that
+     * A restarted node has forgotten the run's secrets, but the supervisor still had them at its end. A copy that
      * is missing, incomplete or older than the file differs from it too.
      */
     private static boolean isFreeOfSecrets(Path file, byte[] bytes) throws IOException {
-        return Arrays.equals(bytes, RunFileReader.read(file.resolveSibling(MASKED_COPY)))
+        return Arrays.equals(bytes, RunFileReader.read(RunFile.MASKED_RESULT.in(file.getParent())))
                 && !UNCHECKED
                         .matcher(new String(bytes, StandardCharsets.ISO_8859_1))
                         .find();

@@ -1,5 +1,6 @@
 package io.dkron.agent.run;
 
+import io.dkron.agent.supervisor.RunFile;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -8,7 +9,9 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Deletes files of runs that ended. */
 final class RunDirectories {
@@ -17,8 +20,15 @@ final class RunDirectories {
 
     private RunDirectories() {}
 
-    /** Deletes all files of a run except those with these names. */
-    static void deleteAllBut(Path directory, Set<String> stay) throws IOException {
+    /** Keeps this file, and those that a process needs to go on printing. The claim stays, since a supervisor may still have the order. */
+    static void deleteAllButOutput(Path directory, String mark) throws IOException {
+        Set<String> stay = new HashSet<>(Set.of(mark, OutputFile.CUT));
+        Stream.concat(Stream.of(RunFile.OUTPUT, RunFile.CLAIM), RunFile.PIPES.stream())
+                .forEach(file -> stay.add(file.fileName()));
+        deleteAllBut(directory, stay);
+    }
+
+    private static void deleteAllBut(Path directory, Set<String> stay) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
                 if (!stay.contains(file.getFileName().toString())) {

@@ -129,7 +129,6 @@ final class RunOutputs {
                     ActiveRun.directory(settings, run),
                     OutputMetadata.of(run.order(), clock.instant(), "")); // the result held more, unless it comes late
         }
-        limiter.ifPresent(OutputLimiter::wake);
     }
 
     private void keep(RunKey key) {
@@ -137,7 +136,7 @@ final class RunOutputs {
                 .filter(run -> run.order().keep().isPresent())
                 .ifPresent(run -> journal.result(key).ifPresent(report -> {
                     Path directory = ActiveRun.directory(settings, run);
-                    if (archive.keep(directory, run.order(), report)) {
+                    if (archive.keep(directory, metadata(run, report), ended.isShared(directory))) {
                         ended.forget(directory);
                     }
                 }));
@@ -215,12 +214,15 @@ final class RunOutputs {
         if (directories.isEmpty() && kept.isEmpty()) {
             return Duration.ZERO;
         }
+        begun(); // the limiter can miss an output that changes hands
         long before = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-        Map<Path, String> holders = OpenOutputs.find(List.of(settings.directory(), settings.kept()));
+        Map<Path, String> holders = kept.isEmpty() && directories.stream().noneMatch(ended::isShared)
+                ? Map.of()
+                : OpenOutputs.find(List.of(settings.directory(), settings.kept()));
         long searched = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - before;
         archive.settle(kept, holders);
         ended.settle(directories, holders).forEach((directory, metadata) -> {
-            if (archive.keep(directory, metadata)) { // when its run ended there was nothing to keep
+            if (archive.keep(directory, metadata, true)) { // when its run ended there was nothing to keep
                 ended.forget(directory);
             }
         });

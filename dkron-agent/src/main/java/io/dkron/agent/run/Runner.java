@@ -89,12 +89,20 @@ public final class Runner implements Agent {
         try {
             PrivateFiles.folder(settings.directory());
             outputs.find();
+            if (shell.isPresent()) {
+                shell.get().attach(settings, runWorkers, clock);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException("runs " + settings.directory() + ": " + e.getMessage(), e);
         }
         journal.open().forEach(active::adopt);
         executors.values().forEach(Executor::recovered);
         outputs.start();
+    }
+
+    /** See {@link CommandExecutor#prepare}. */
+    public void prepareCommands() {
+        shell.filter(any -> settings.mostRuns() > 0).ifPresent(CommandExecutor::prepare);
     }
 
     // ---- orders

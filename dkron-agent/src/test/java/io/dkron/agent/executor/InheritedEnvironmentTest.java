@@ -46,7 +46,7 @@ class InheritedEnvironmentTest {
     }
 
     @Test
-    void secretsOfTheNodeAreNotInheritedWhateverTheShellThinksOfTheirNames() {
+    void secretsOfTheNodeAreNotInheritedInAnySpelling() {
         Map<String, String> node = Map.of(
                 "DKRON_ENCRYPT",
                 "a",
@@ -63,6 +63,5 @@ class InheritedEnvironmentTest {
         assertThat(environment)
                 .containsKeys("app.mode", "DKRON_SERVER", "PATH")
                 .doesNotContainKeys("DKRON_ENCRYPT", "dkron.mail-password");
-        assertThat(InheritedEnvironment.notExported(node)).containsExactly(Map.entry("app.mode", "c"));
     }
 }

@@ -12,6 +12,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What becomes of runs when their node is killed (protocol P13). */
 @Tag("slow")
@@ -111,14 +114,59 @@ class AdoptionTest {
 
     @Test
     void p13ARunWhoseSupervisorIsGoneTooIsWatchedToItsEnd() throws Exception {
-        Process host = host(waiting("started"));
+        // It prints more than a pipe holds, and so ends only if somebody reads.
+        Process host = host(waiting("started").replace("echo after", "head -c 100000 /dev/zero; echo after"));
         awaitFile("started");
+        await("the output")
+                .until(() -> directory.resolve("runs/1/output").toFile().length() > 0);
         host.destroyForcibly().waitFor();
         killSupervisor();
+        Files.createFile(directory.resolve("go"));
+
         try (TestNode node = new TestNode(directory)) {
-            Files.createFile(directory.resolve("go"));
             assertThat(node.result(order(1)).error()).startsWith("exit status unknown");
-            assertThat(TestNode.text(node.result(order(1)))).isEqualTo("before\nafter\n");
+            assertThat(TestNode.text(node.result(order(1)))).isEqualTo("before\n" + "\0".repeat(100_000) + "after\n");
+        }
+    }
+
+    @Test
+    void p13TheSupervisorOfAnEarlierStartCanBeKilledLater() throws Exception {
+        Process host = host(waiting("started").replace("echo after", "head -c 100000 /dev/zero; echo after"));
+        awaitFile("started");
+        host.destroyForcibly().waitFor();
+
+        try (TestNode node = new TestNode(directory)) {
+            node.run(TestNode.direct("true"));
+            killSupervisor();
+            Files.createFile(directory.resolve("go"));
+
+            assertThat(TestNode.text(node.result(order(1)))).isEqualTo("before\n" + "\0".repeat(100_000) + "after\n");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'exit 3 100', exit status 3", "'Killed\nexit 137 4254', 'signal: killed'"})
+    void p13ARunThatRelease100StartedIsCollected(String status, String error) throws Exception {
+        try (TestNode node = new TestNode(directory)) {
+            node.journal.admit(TestNode.FENCE);
+            node.journal.accept(List.of(RunnerHost.order(1, "echo again")));
+        }
+        Path run = Files.createDirectory(directory.resolve("runs/1"));
+        Files.writeString(
+                run.resolve("claim"),
+                Files.readString(Path.of("/proc/sys/kernel/random/boot_id"))
+                        + Files.readString(Path.of("/proc/self/stat")));
+        Files.writeString(run.resolve("status"), " ".repeat(256));
+        Files.writeString(run.resolve("output"), "printed\n");
+        Files.createFile(run.resolve("lost"));
+
+        try (TestNode node = new TestNode(directory)) {
+            Files.writeString(run.resolve("status"), status + "\n", StandardOpenOption.WRITE);
+
+            RunReport report = node.result(order(1));
+            assertThat(report.error()).isEqualTo(error);
+            assertThat(TestNode.text(report)).isEqualTo("printed\n");
+            assertThat(report.lost()).contains("could not be written");
         }
     }
 
@@ -164,15 +212,18 @@ class AdoptionTest {
     }
 
     @Test
-    void p13AnOrderThatWasWrittenOnlyInPartIsReplaced() throws Exception {
+    void p13AnInputThatWasWrittenOnlyInPartIsReplaced() throws Exception {
+        RunOrder order = TestNode.direct("cat", "payload", "d2hvbGUK");
         try (TestNode node = new TestNode(directory)) {
             node.journal.admit(TestNode.FENCE);
-            node.journal.accept(List.of(RunnerHost.order(1, "echo whole")));
+            node.journal.accept(List.of(order));
         }
         Path run = Files.createDirectory(directory.resolve("runs/1"));
-        Files.writeString(run.resolve("order"), "echo part\n".repeat(1_000));
+        Files.writeString(run.resolve("input"), "part\n".repeat(1_000));
+
         try (TestNode node = new TestNode(directory)) {
-            RunReport report = node.result(order(1));
+            RunReport report = node.result(order);
+
             assertThat(report.state()).isEqualTo(ExecutionState.SUCCESS);
             assertThat(TestNode.text(report)).isEqualTo("whole\n");
         }

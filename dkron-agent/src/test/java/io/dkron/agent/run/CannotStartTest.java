@@ -14,11 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,12 +25,11 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that cannot start commands. A limit on processes does not bind root, so other faults stand in for it. */
+/** A node that cannot start commands. A limit on processes does not bind root, so one on open files stands in for it. */
 @Timeout(90)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
 class CannotStartTest {
     private final AtomicLong secondsAhead = new AtomicLong();
-    private final List<Path> obstacles = new ArrayList<>();
 
     @TempDir
     Path directory;
@@ -54,52 +50,48 @@ class CannotStartTest {
         node.close();
     }
 
-    /** Lets a supervisor fail after it has claimed the run, and keeps new ones from starting. */
-    private RunOrder acceptOnBrokenNode() throws IOException {
-        obstacles.add(Files.createDirectories(directory.resolve("runs/1/copier")));
+    private String supervisor() {
+        return text(node.run(shell("printf $PPID")));
+    }
+
+    private static void execute(String... words) throws Exception {
+        assertThat(new ProcessBuilder(words).inheritIO().start().waitFor()).isZero();
+    }
+
+    private RunOrder acceptCounting() {
         RunOrder order = shell("echo once >>count; cat count", "cwd", directory.toString());
         node.accept(order);
-        await("the claim").until(() -> Files.exists(directory.resolve("runs/1/output")));
-        for (int number = 1; number < 100; number++) {
-            Path pipe = directory.resolve("runs/supervisors/orders-" + number);
-            if (pipe.toFile().createNewFile()) {
-                obstacles.add(pipe);
-            }
-        }
-        await("a failed probe")
-                .atMost(Duration.ofSeconds(30))
-                .during(Duration.ofSeconds(1))
-                .until(() -> node.runner.commandTrouble().orElse("").contains("mkfifo"));
         return order;
     }
 
-    /** Returns once the command runs, which creates the file itself. */
-    private RunOrder runWhileExists(String file) {
-        RunOrder order =
-                shell("touch $F; while [ -e $F ]; do sleep 0.1; done", "cwd", directory.toString(), "env", "F=" + file);
-        node.accept(order);
-        await("its start").atMost(Duration.ofSeconds(30)).until(() -> Files.exists(directory.resolve(file)));
+    private RunOrder acceptOnBrokenNode(String supervisor) throws Exception {
+        execute("prlimit", "--nofile=1:", "--pid", supervisor);
+        RunOrder order = acceptCounting();
+        awaitTrouble("a process could not be created");
         return order;
+    }
+
+    private void awaitTrouble(String cause) {
+        await("the failure")
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> node.runner.commandTrouble().orElse("").contains(cause));
     }
 
     @Test
-    void onlyNewCommandsAreRefusedAndTheAcceptedOneRunsOnceAfterRecovery() throws IOException {
-        RunOrder accepted = acceptOnBrokenNode();
-        assertThat(node.accept(shell("true")).get(0).detail()).contains("cannot start commands");
-        assertThat(node.accept(accepted, TestNode.order("noop"))).allMatch(RunAnswer::accepted);
+    void aCommandThatMeetsALimitRunsOnceAfterRecovery() throws Exception {
+        String supervisor = supervisor();
+        RunOrder accepted = acceptOnBrokenNode(supervisor);
 
-        for (Path obstacle : obstacles) {
-            Files.deleteIfExists(obstacle);
-        }
+        execute("prlimit", "--nofile=1024:", "--pid", supervisor);
 
         assertThat(text(node.result(accepted))).isEqualTo("once\n");
         await("the recovery").until(() -> node.runner.commandTrouble().isEmpty());
-        assertThat(text(node.run(shell("echo next")))).isEqualTo("next\n");
+        assertThat(supervisor()).isEqualTo(supervisor);
     }
 
     @Test
-    void anAcceptedCommandDoesNotWaitForEver() throws IOException {
-        RunOrder accepted = acceptOnBrokenNode();
+    void anAcceptedCommandDoesNotWaitForEver() throws Exception {
+        RunOrder accepted = acceptOnBrokenNode(supervisor());
         await("its end").until(() -> {
             secondsAhead.addAndGet(60);
             return node.journal.result(accepted.key()).isPresent();
@@ -109,33 +101,20 @@ class CannotStartTest {
     }
 
     @Test
-    void aCommandThatNoSupervisorCanStartDoesNotWaitForEverWhileOthersEnd() throws IOException {
-        Map<String, RunOrder> others = Map.of("a", runWhileExists("a"), "b", runWhileExists("b"));
-        Files.createDirectories(directory.resolve("runs/3/copier"));
-        RunOrder accepted = shell("echo once >>count", "cwd", directory.toString());
-        node.accept(accepted);
-        Path output = directory.resolve("runs/3/output");
-        await("the first try").until(() -> Files.deleteIfExists(output));
-        await("the second try").atMost(Duration.ofSeconds(30)).until(() -> Files.exists(output));
+    void aCommandWhoseFilesCannotBeMadeFailsAtOnceAndBlocksNoOther() throws IOException {
+        Files.createDirectories(directory.resolve("runs/1/status"));
 
-        for (Map.Entry<String, RunOrder> other : others.entrySet()) {
-            secondsAhead.addAndGet(30); // less than the time for which no command may end
-            Files.delete(directory.resolve(other.getKey()));
-            node.result(other.getValue());
-        }
+        RunReport report = node.result(acceptCounting());
 
-        await("its end")
-                .atMost(Duration.ofSeconds(30))
-                .until(() -> node.journal.result(accepted.key()).isPresent());
-        RunReport report = node.result(accepted);
-        assertThat(report.error()).startsWith("never started: the node cannot start commands: a shell could not");
+        assertThat(report.error()).startsWith("shell: cannot start a process: ");
         assertThat(report.termination().reason()).contains(Reason.NOT_STARTED);
         assertThat(directory.resolve("count")).doesNotExist();
+        assertThat(text(node.run(shell("echo next")))).isEqualTo("next\n");
     }
 
     @Test
-    void aCommandThatIsStoppedWhileItWaitsNamesTheCause() throws IOException {
-        RunOrder accepted = acceptOnBrokenNode();
+    void aCommandThatIsStoppedWhileItWaitsNamesTheCause() throws Exception {
+        RunOrder accepted = acceptOnBrokenNode(supervisor());
         node.runner.cancel(TestNode.FENCE, List.of(accepted.key()));
         assertThat(text(node.result(accepted))).contains("never started: the node cannot start commands");
         assertThat(directory.resolve("count")).doesNotExist();
@@ -143,36 +122,30 @@ class CannotStartTest {
 
     @Tag("slow")
     @Test
-    void supervisorsThatEndWithoutAWordCountAsAFailureToStart() throws IOException {
-        node.run(shell("true"));
-        Files.delete(directory.resolve("runs/supervisors/events"));
-        Path hold = Files.createFile(directory.resolve("hold"));
-        // More commands than the first run can have left supervisors.
-        List<RunOrder> orders = Stream.generate(() -> shell("while [ -e " + hold + " ]; do sleep 0.2; done"))
-                .limit(20)
-                .toList();
-        RunOrder last = orders.get(orders.size() - 1);
-        node.accept(orders.toArray(RunOrder[]::new));
+    void aSupervisorThatHangsIsReplacedAndStartsNothingTwiceWhenItGoesOn() throws Exception {
+        String supervisor = supervisor();
+        execute("kill", "-STOP", supervisor);
+        try {
+            assertThat(text(node.result(acceptCounting()))).isEqualTo("once\n");
+        } finally {
+            execute("kill", "-CONT", supervisor);
+        }
 
-        await("the end of the last one").atMost(Duration.ofSeconds(70)).until(() -> {
-            secondsAhead.addAndGet(60);
-            return node.journal.result(last.key()).isPresent();
-        });
-
-        assertThat(node.result(last).error()).contains("never started", "a shell did not report");
-        Files.delete(hold);
-        orders.forEach(node::result);
+        await("its end").until(() -> Files.notExists(Path.of("/proc", supervisor)));
+        assertThat(directory.resolve("count")).hasContent("once");
     }
 
     @Test
-    void aNodeThatFailsAtItsFirstCommandRecoversToo() throws IOException {
+    void whileNoSupervisorStartsOnlyNewCommandsAreRefused() throws IOException {
         Path obstacle = Files.createFile(directory.resolve("runs/supervisors"));
-        assertThat(node.run(shell("true")).error()).contains("cannot start a process");
-        assertThat(node.accept(shell("true"))).noneMatch(RunAnswer::accepted);
+        RunOrder accepted = acceptCounting();
+        awaitTrouble("supervisors");
 
+        assertThat(node.accept(shell("true")).getFirst().detail()).contains("cannot start commands");
+        assertThat(node.accept(accepted, TestNode.order("noop"))).allMatch(RunAnswer::accepted);
         Files.delete(obstacle);
 
-        await("the recovery").until(() -> node.runner.commandTrouble().isEmpty());
+        assertThat(text(node.result(accepted))).isEqualTo("once\n");
         assertThat(text(node.run(shell("echo next")))).isEqualTo("next\n");
     }
 }

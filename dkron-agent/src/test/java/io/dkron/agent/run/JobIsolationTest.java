@@ -4,7 +4,6 @@ import static io.dkron.agent.run.TestNode.direct;
 import static io.dkron.agent.run.TestNode.shell;
 import static io.dkron.agent.run.TestNode.text;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dkron.core.execution.RunOrder;
@@ -49,10 +48,8 @@ class JobIsolationTest {
                     .doesNotContain("mail-of-the-node")
                     .contains("DKRON_DATACENTER=dc-of-the-node\n");
         }
-        // The shell that supervises a job belongs to the same user, who can read its environment.
-        assertThat(text(node.run(shell("tr '\\0' '\\n' </proc/$PPID/environ"))))
-                .doesNotContain("mail-of-the-node")
-                .contains("DKRON_DATACENTER=dc-of-the-node\n");
+        // The supervisor belongs to the same user, who can read its environment.
+        assertThat(text(node.run(shell("tr '\\0' '\\n' </proc/$PPID/environ")))).doesNotContain("DKRON_");
     }
 
     @Test
@@ -65,18 +62,13 @@ class JobIsolationTest {
     }
 
     @Test
-    void variablesOfAJobAreInNoArguments() throws IOException {
+    void variablesOfAJobAreInNoArguments() {
         start();
-        RunOrder order = direct("sleep 309", "env", "x.y=seen-1,PATH=/seen-2,UID=seen-3,PLAIN=seen-4");
-        node.accept(order);
-        Path written = directory.resolve("runs/1/order");
-        await("the claim").until(() -> Files.exists(written.resolveSibling("claim")));
-        List<String> executed = Files.readAllLines(written).stream()
-                .dropWhile(line -> !line.startsWith("exec "))
-                .toList();
-        assertThat(executed).singleElement().asString().contains("sleep' '309'").doesNotContain("seen-");
-        node.runner.cancel(TestNode.FENCE, List.of(order.key()));
-        node.result(order);
+        String arguments = "cat /proc/$$/cmdline /proc/$PPID/cmdline";
+
+        assertThat(text(node.run(shell(arguments, "env", "x.y=seen-1,LANG=seen-2,UID=seen-3,PLAIN=seen-4"))))
+                .contains(arguments, "Supervisor")
+                .doesNotContain("seen-");
     }
 
     @Test

@@ -100,13 +100,27 @@ class LeftBehindTest {
             awaitMore(node, order);
             assertThat(OpenOutputs.find(List.of(run.getParent())))
                     .containsEntry(run, Long.toString(services.get(0).pid()));
-            assertThat(run.resolve("order")).doesNotExist();
+            assertThat(run.resolve("status")).doesNotExist();
         }
         try (TestNode node = node()) {
             awaitMore(node, order);
             endService(node);
             assertThat(run).doesNotExist();
             assertThat(size(node, order)).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void aServiceIsNotBlockedWhenItsSupervisorIsKilled() throws IOException {
+        try (TestNode node = node()) {
+            RunOrder order =
+                    serve(node, "until [ -e " + directory + "/go ]; do sleep 0.05; done; exec yes", Optional.empty());
+            node.runner.settle();
+
+            node.run(shell("kill -9 $PPID"));
+            Files.createFile(directory.resolve("go"));
+
+            await("more than a pipe holds").atMost(Duration.ofSeconds(30)).until(() -> size(node, order) > MOST);
         }
     }
 

@@ -228,10 +228,7 @@ class OutputArchiveTest {
             OutputArchive before =
                     new OutputArchive(directory.resolve("logs"), 1 << 20, 1 << 20, Instant::now, (d, m, most) -> {});
             before.load();
-            assertThat(before.keep(
-                            directory.resolve("runs/1"),
-                            order,
-                            node.journal.result(order.key()).orElseThrow()))
+            assertThat(before.keep(directory.resolve("runs/1"), OutputMetadata.of(order, Instant.now(), ""), false))
                     .isTrue(); // and the node is killed
         }
         try (TestNode node = new TestNode(directory)) {

@@ -84,6 +84,29 @@ class SecretRunTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
+    void aSuccessorOfAKilledSupervisorDropsWhatItCannotMask() throws IOException {
+        try (TestNode node = new TestNode(directory)) {
+            RunReport report =
+                    node.run(order("kill -9 $PPID; yes $A | head -c 200000", "A=db", Map.of("db", "hunter22")));
+
+            assertThat(report.error()).startsWith("exit status unknown");
+            assertThat(report.lost()).contains("may be missing");
+            searched("hunter22");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
+    void aValueWithNulSetsNoFurtherVariable() {
+        try (TestNode node = new TestNode(directory)) {
+            RunReport report = node.run(order("echo $B", "A=db", Map.of("db", "hunter22\0B=injected")));
+
+            assertThat(report.error()).isEqualTo("exec: environment variable contains NUL");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void nothingOfItIsInFilesWhileItRuns() throws IOException {
         try (TestNode node = new TestNode(directory)) {
             RunOrder order = order(

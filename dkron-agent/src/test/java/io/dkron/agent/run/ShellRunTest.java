@@ -126,12 +126,23 @@ class ShellRunTest {
     }
 
     @Test
-    void aJobMayOpenAsManyFilesAsTheNodeWasGiven() {
+    void aJobMayOpenAsManyFilesAsTheNodeWasGivenHoweverManyRun() throws IOException {
         node.close();
-        System.setProperty("dkron.jobs.files", "321"); // as the launcher tells it
+        System.setProperty("dkron.jobs.files", "64"); // as the launcher tells it
         try {
             node = new TestNode(directory);
-            assertThat(text(node.run(shell("ulimit -n")))).isEqualTo("321\n");
+            RunOrder[] orders = Stream.generate(() -> shell("ulimit -n; exec sleep 310"))
+                    .limit(80)
+                    .toArray(RunOrder[]::new);
+            node.accept(orders);
+            await("all to run at once")
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> sleepers("310").size() == orders.length);
+            node.runner.cancel(
+                    TestNode.FENCE, Arrays.stream(orders).map(RunOrder::key).toList());
+
+            assertThat(orders)
+                    .allSatisfy(order -> assertThat(text(node.result(order))).isEqualTo("64\n"));
         } finally {
             System.clearProperty("dkron.jobs.files");
         }
@@ -174,12 +185,23 @@ class ShellRunTest {
     }
 
     @Test
-    void aCommandOutlivesTheCopierOfItsOutput() {
-        RunReport report = node.run(shell("read pid <\"${DKRON_RESULT%/*}/copier\"; kill -9 $pid;"
-                + " while [ -e /proc/$pid ]; do sleep 0.01; done; echo after"));
-        assertThat(report.error()).isEmpty();
-        assertThat(text(report)).isEqualTo("after\n");
-        assertThat(report.lost()).contains("could not be written");
+    void aScriptWithoutAnInterpreterLineRunsInTheShell() throws IOException {
+        assertThat(text(node.run(direct(script("echo \"got $1\"\n") + " a")))).isEqualTo("got a\n");
+    }
+
+    @Test
+    void ofTwoEqualNamesTheLastCounts() {
+        assertThat(text(node.run(direct("env", "env", "x.y=1,x.y=2,A=1,A=2", "cwd", "/"))))
+                .contains("x.y=2\n", "A=2\n", "\nPWD=/\n")
+                .doesNotContain("x.y=1", "\nA=1");
+    }
+
+    @Test
+    void aCommandIsTheOnlyProcessOfItsRunAndInheritsNoFile() {
+        String output =
+                text(node.run(shell("cat /proc/$PPID/comm /proc/$PPID/task/*/children; echo $$; ls /proc/$$/fd")));
+
+        assertThat(output).matches("dkron-commands\n(\\d+) \\1\n0\n1\n2\n");
     }
 
     @Test
@@ -358,17 +380,13 @@ class ShellRunTest {
     }
 
     @Test
-    void aJobIgnoresNoSignalThatItsNodeDoesNotIgnore() throws IOException {
+    void aJobIgnoresAndBlocksNoSignal() {
         String ignored = text(node.run(direct("grep SigIgn /proc/self/status"))).strip();
-        // What the node was started with, as by nohup, no shell can undo. The C library ignores its own two signals, 32
-        // and
-        // 33, in what posix_spawn starts.
-        String own = Files.readAllLines(Path.of("/proc/self/status")).stream()
-                .filter(line -> line.startsWith("SigIgn"))
-                .findFirst()
-                .orElseThrow();
-        assertThat(signals(ignored) & ~signals(own) & 0x7fff_ffffL).isZero();
-        assertThat(text(node.run(shell("ls /proc/self/fd | tr '\\n' ' '")))).doesNotContain(" 4 ", " 5 ");
+        assertThat(signals(ignored) & 0x7fff_ffffL)
+                .as("the C library keeps 32 and 33 for itself")
+                .isZero();
+        assertThat(signals(text(node.run(direct("grep SigBlk /proc/self/status")))))
+                .isZero();
     }
 
     private static long signals(String line) {
@@ -416,7 +434,7 @@ class ShellRunTest {
             node.runner.acknowledge(Arrays.stream(orders).map(RunOrder::key).toList());
         }
         assertThat(Thread.activeCount()).isLessThanOrEqualTo(threads + 10); // the workers' own eight
-        assertThat(descriptors()).isLessThanOrEqualTo(descriptors + 20); // shells kept for later
+        assertThat(descriptors()).isLessThanOrEqualTo(descriptors + 20);
         node.runner.settle();
         try (Stream<Path> runs = Files.list(directory.resolve("runs"))) {
             assertThat(runs.filter(p -> !p.endsWith("supervisors")).count()).isEqualTo(20);
@@ -443,16 +461,16 @@ class ShellRunTest {
     }
 
     @Test
-    void aRunGoesOnWhenItsSupervisorIsKilledAndOthersStillRun() throws Exception {
-        RunOrder order = shell("echo a; sleep 2; echo b");
-        node.accept(order);
-        await("the process").until(() -> !sleepers("2").isEmpty());
-        String claim = Files.readAllLines(directory.resolve("runs/1/claim")).get(1);
-        new ProcessBuilder("/bin/kill", "-9", claim.split(" ", -1)[3]).start().waitFor();
-        assertThat(text(node.run(direct("echo works")))).isEqualTo("works\n");
-        RunReport report = node.result(order);
+    void aRunGoesOnWhenItsSupervisorIsKilledAndOthersStillRun() {
+        // It prints more than a pipe holds, and so ends only if somebody reads.
+        RunOrder order = shell("echo a; until [ -s \"${DKRON_RESULT%/*}/output\" ]; do sleep 0.05; done; kill -9 $PPID;"
+                + " head -c 200000 /dev/zero; echo b");
+
+        RunReport report = node.run(order);
+
         assertThat(report.error()).startsWith("exit status unknown");
-        assertThat(text(report)).isEqualTo("a\nb\n");
+        assertThat(text(report)).isEqualTo("a\n" + "\0".repeat(200_000) + "b\n");
+        assertThat(text(node.run(direct("echo works")))).isEqualTo("works\n");
     }
 
     @Test

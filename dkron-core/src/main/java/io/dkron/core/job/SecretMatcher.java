@@ -1,5 +1,6 @@
 package io.dkron.core.job;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -12,7 +13,9 @@ import java.util.List;
  */
 public final class SecretMatcher {
     /** The text ends inside what may be a secret. */
-    public static final int UNDECIDED = -1;
+    static final int UNDECIDED = -1;
+
+    private static final byte[] MASK = SecretValues.MASK.getBytes(StandardCharsets.US_ASCII);
 
     private static final int ESCAPE_LENGTH = 3;
 
@@ -20,7 +23,7 @@ public final class SecretMatcher {
     private final boolean[] begins = new boolean[256]; // whether a secret can begin with this byte
 
     /** @param forms longest first */
-    SecretMatcher(List<String> forms) {
+    public SecretMatcher(List<String> forms) {
         secrets = forms.stream()
                 .map(form -> form.getBytes(StandardCharsets.UTF_8))
                 .toList();
@@ -30,11 +33,61 @@ public final class SecretMatcher {
         begins['+'] |= begins[' '];
     }
 
+    /** Masks a text that comes in parts. It holds back what may be the beginning of a secret. For one thread at a time. */
+    public final class Filter {
+        private byte[] held = new byte[0];
+
+        /** Returns what can be passed on after this part. */
+        public byte[] next(byte[] part) {
+            byte[] text = Arrays.copyOf(held, held.length + part.length);
+            System.arraycopy(part, 0, text, held.length, part.length);
+            return mask(text, false);
+        }
+
+        public boolean holdsBack() {
+            return held.length > 0;
+        }
+
+        /** Returns what it has held back, since nothing follows. */
+        public byte[] end() {
+            return mask(held, true);
+        }
+
+        private byte[] mask(byte[] text, boolean last) {
+            ByteArrayOutputStream clean = new ByteArrayOutputStream(text.length);
+            int copied = 0;
+            int at = 0;
+            while (at < text.length) {
+                int found = match(text, at, last);
+                if (found == UNDECIDED) {
+                    break;
+                } else if (found > 0) {
+                    clean.write(text, copied, at - copied);
+                    clean.writeBytes(MASK);
+                    copied = at + found;
+                }
+                at += Math.max(1, found);
+            }
+            clean.write(text, copied, at - copied);
+            held = Arrays.copyOfRange(text, at, text.length);
+            return clean.toByteArray();
+        }
+    }
+
+    public Filter filter() {
+        return new Filter();
+    }
+
+    /** A whole text without its secrets. */
+    public byte[] masked(byte[] text) {
+        return filter().mask(text, true);
+    }
+
     /**
      * @param last whether nothing follows this text
      * @return the length of the longest secret that begins at this index; 0 if none does; or {@link #UNDECIDED}
      */
-    public int match(byte[] text, int at, boolean last) {
+    int match(byte[] text, int at, boolean last) {
         if (!begins[text[at] & 0xff]) {
             return 0;
         }

@@ -1,6 +1,5 @@
 package io.dkron.core.job;
 
-import java.io.ByteArrayOutputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -89,20 +88,7 @@ public final class SecretValues {
         if (byName.isEmpty()) {
             return text;
         }
-        SecretMatcher matcher = matcher();
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        ByteArrayOutputStream masked = new ByteArrayOutputStream(bytes.length);
-        int at = 0;
-        while (at < bytes.length) {
-            int found = matcher.match(bytes, at, true);
-            if (found > 0) {
-                masked.writeBytes(MASK.getBytes(StandardCharsets.UTF_8));
-                at += found;
-            } else {
-                masked.write(bytes[at++]);
-            }
-        }
-        return masked.toString(StandardCharsets.UTF_8);
+        return new String(matcher().masked(text.getBytes(StandardCharsets.UTF_8)), StandardCharsets.UTF_8);
     }
 
     @Override

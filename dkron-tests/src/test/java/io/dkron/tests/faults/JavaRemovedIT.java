@@ -7,9 +7,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.DkronProcess;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,17 +28,17 @@ class JavaRemovedIT {
         try (DkronProcess server =
                 DkronProcess.in(base).env("JAVA_HOME", jdk.toString()).start()) {
             Api api = server.api();
+            ProcessHandle supervisor = await("the supervisor")
+                    .until(
+                            () -> ProcessHandle.of(server.pid())
+                                    .orElseThrow()
+                                    .children()
+                                    .filter(JavaRemovedIT::isReady)
+                                    .findAny(),
+                            Optional::isPresent)
+                    .orElseThrow();
             Files.move(jdk, base.resolve("removed"));
 
-            Path obstacle = Files.createFile(server.data().resolve("runs/supervisors"));
-            run(api, Api.shell("blocked", "@manually", "true"));
-            assertThat(api.get("/health/ready").status()).isEqualTo(200);
-            assertThat(api.get("/health/ready").json().findPath("notice").asText())
-                    .contains("cannot start commands");
-            assertThat(api.get("/metrics").text()).contains("\ndkron_commands_blocked 1");
-
-            Files.delete(obstacle);
-            await("the recovery").until(() -> api.get("/metrics").text().contains("\ndkron_commands_blocked 0"));
             assertThat(run(api, Api.shell("works", "@manually", "true"))
                             .path("success")
                             .asBoolean())
@@ -44,7 +47,39 @@ class JavaRemovedIT {
                             .path("reason")
                             .asText())
                     .isEqualTo("timeout");
+            ObjectNode unknown = Api.shell("looks-up", "@manually", "true");
+            unknown.withObject("executor_config").put("su", "no-such-user");
+            assertThat(run(api, unknown).path("output").asText()).contains("unknown user");
+
+            supervisor.destroyForcibly();
+            await("the fault").until(() -> api.get("/metrics").text().contains("\ndkron_commands_blocked 1"));
+            assertThat(api.get("/health/ready").status()).isEqualTo(200);
+            assertThat(api.get("/health/ready").json().findPath("notice").asText())
+                    .contains("cannot start commands", jdk.toString());
+
+            Files.move(base.resolve("removed"), jdk);
+            await("the recovery")
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> api.get("/metrics").text().contains("\ndkron_commands_blocked 0"));
+            assertThat(run(api, Api.shell("again", "@manually", "true"))
+                            .path("success")
+                            .asBoolean())
+                    .isTrue();
             assertThat(server.printed()).containsOnlyOnce("cannot start commands and refuses them");
+        }
+    }
+
+    /** Its threads that start commands are the last thing that it sets up. */
+    private static boolean isReady(ProcessHandle child) {
+        try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(child.pid()), "task"))) {
+            for (Path thread : threads.toList()) {
+                if (Files.readString(thread.resolve("comm")).equals("starter\n")) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) { // another child, which has ended
+            return false;
         }
     }
 

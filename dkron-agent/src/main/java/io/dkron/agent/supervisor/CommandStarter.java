@@ -1,0 +1,141 @@
+package io.dkron.agent.supervisor;
+
+import static io.dkron.agent.libc.Descriptor.O_CREAT;
+import static io.dkron.agent.libc.Descriptor.O_EXCL;
+import static io.dkron.agent.libc.Descriptor.O_RDONLY;
+import static io.dkron.agent.libc.Descriptor.O_RDWR;
+import static io.dkron.agent.libc.Descriptor.O_WRONLY;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.dkron.agent.libc.CStrings;
+import io.dkron.agent.libc.Descriptor;
+import io.dkron.agent.libc.Spawn;
+import io.dkron.agent.libc.SystemCallException;
+import io.dkron.agent.supervisor.SupervisorEvent.Kind;
+import io.dkron.core.job.SecretMatcher;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Claims a run and starts its first process. Safe for many threads. */
+final class CommandStarter {
+    private static final Path SHELL = Path.of("/bin/sh");
+    private static final byte[] NO_STATUS = " ".repeat(64).getBytes(US_ASCII);
+    private static final int MAX_STAT = 2048;
+
+    // As a shell reports a program that it cannot execute.
+    private static final int NOT_EXECUTABLE = 126;
+    private static final int NOT_FOUND = 127;
+
+    private final byte[] bootId = Files.readAllBytes(Path.of("/proc/sys/kernel/random/boot_id"));
+    private final OpenFileLimit limit;
+    private final CommandWatcher watcher;
+
+    CommandStarter(OpenFileLimit limit, CommandWatcher watcher) throws IOException {
+        this.limit = limit;
+        this.watcher = watcher;
+    }
+
+    /** Every order leads to one event that ends it. */
+    void start(SpawnOrder order) {
+        try {
+            claimAndStart(order);
+        } catch (SystemCallException e) {
+            SupervisorEvent.print(e.isShortage() ? Kind.BLOCKED : Kind.FAILED, order.run(), e.reason());
+        } catch (IOException | RuntimeException e) {
+            SupervisorEvent.print(Kind.FAILED, order.run(), e.toString());
+        }
+    }
+
+    /** @throws IOException only if no process has started */
+    private void claimAndStart(SpawnOrder order) throws IOException {
+        Path path = RunFile.CLAIM.in(order.directory());
+        Descriptor claim;
+        try {
+            claim = Descriptor.open(path, O_WRONLY | O_CREAT | O_EXCL);
+        } catch (SystemCallException e) {
+            if (e.errno() != SystemCallException.EEXIST) {
+                throw e;
+            }
+            SupervisorEvent.print(Kind.ENDED, order.run(), "");
+            return;
+        }
+        try {
+            claim.write(bootId);
+            startClaimed(order, claim);
+        } catch (SystemCallException e) {
+            if (e.isShortage()) {
+                Files.delete(path);
+            }
+            throw e;
+        } finally {
+            try {
+                claim.close();
+            } catch (IOException e) {
+                SupervisorEvent.warn(order.run(), e);
+            }
+        }
+    }
+
+    private void startClaimed(SpawnOrder order, Descriptor claim) throws IOException {
+        try (Descriptor status = Descriptor.open(RunFile.STATUS.in(order.directory()), O_WRONLY | O_CREAT)) {
+            status.write(NO_STATUS);
+        }
+        Optional<SecretMatcher> secrets = order.masked().map(forms -> new SecretMatcher(forms.texts()));
+        OutputPipe output = OutputPipe.create(order, secrets, limit);
+        StartedCommand command = new StartedCommand(order, secrets, output);
+        int pid;
+        try {
+            pid = spawn(order, output.descriptor());
+        } catch (IOException | RuntimeException e) {
+            output.close();
+            if (!(e instanceof SystemCallException failure) || failure.isShortage()) {
+                throw e;
+            }
+            output.remark("dkron: cannot execute " + order.program() + " in " + order.cwd() + ": " + failure.reason());
+            command.end(ExitStatus.of(failure.errno() == SystemCallException.ENOENT ? NOT_FOUND : NOT_EXECUTABLE));
+            return;
+        }
+        try (Descriptor stat = Descriptor.open(Path.of("/proc", Integer.toString(pid), "stat"), O_RDONLY)) {
+            claim.write(stat.read(MAX_STAT)); // it is not reaped before the watcher has it
+        } catch (IOException | RuntimeException e) {
+            SupervisorEvent.warn(order.run(), e);
+        } finally {
+            watcher.add(pid, command);
+        }
+    }
+
+    private int spawn(SpawnOrder order, Descriptor pipe) throws IOException {
+        limit.starting().lock();
+        try (Spawn spawn = new Spawn()) {
+            spawn.open(0, order.hasInput() ? RunFile.INPUT.in(order.directory()) : Spawn.NULL_DEVICE, O_RDONLY)
+                    .open(
+                            1,
+                            pipe.link(),
+                            O_RDWR) // as a reader too, so that it gets no SIGPIPE if this process is killed
+                    .duplicate(1, 2)
+                    .changeDirectory(order.cwd());
+            try {
+                return spawn.start(order.program(), order.arguments(), order.environment());
+            } catch (SystemCallException e) {
+                if (e.errno() != SystemCallException.ENOEXEC) {
+                    throw e;
+                }
+                return spawn.start(SHELL, asScript(order), order.environment());
+            }
+        } finally {
+            limit.starting().unlock();
+        }
+    }
+
+    /** As {@code execvp} does, for a script without a {@code #!} line. */
+    private static CStrings asScript(SpawnOrder order) {
+        List<String> words = new ArrayList<>(order.arguments().texts());
+        words.set(0, order.program().toString());
+        words.addFirst(SHELL.toString());
+        return CStrings.of(words);
+    }
+}

@@ -1,0 +1,122 @@
+package io.dkron.agent.supervisor;
+
+import io.dkron.agent.libc.Descriptor;
+import io.dkron.agent.libc.Libc;
+import io.dkron.agent.libc.Signal;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.File;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The main class of the supervisor. It ends once its node has closed its input, and the last command has closed its output. */
+public final class Supervisor {
+    /** The process has to be started with these blocked. None of them ends it, and it learns of two through a descriptor. */
+    public static final long BLOCKED_SIGNALS =
+            Signal.mask(Signal.HUP, Signal.INT, Signal.QUIT, Signal.PIPE, Signal.TERM, Signal.CHLD);
+
+    /** A start lasts until the child has been scheduled, which is slow on a busy machine. */
+    private static final int STARTERS = 4;
+
+    private static final int F_SETFD = 2;
+    private static final int FD_CLOEXEC = 1;
+
+    private final DataInputStream orders = new DataInputStream(System.in);
+    private final AtomicInteger starters = new AtomicInteger(STARTERS);
+    private final int nice;
+    private final CommandWatcher watcher;
+    private final CommandStarter starter;
+
+    private Supervisor(int nice, OpenFileLimit limit, List<Path> parents) throws IOException {
+        this.nice = nice;
+        watcher = new CommandWatcher(pipesOfOthers(parents, limit));
+        starter = new CommandStarter(limit, watcher);
+    }
+
+    /**
+     * @param arguments how much to lower the priority of commands; how many files they may open, or empty text; and the directories
+     *     that hold those of runs
+     */
+    public static void main(String[] arguments) throws IOException {
+        // So that "killall java" does not take it for the node.
+        try (OutputStream name = new FileOutputStream(
+                "/proc/self/task/" + ProcessHandle.current().pid() + "/comm")) {
+            name.write("dkron-commands".getBytes(StandardCharsets.US_ASCII));
+        }
+        OpenFileLimit limit = new OpenFileLimit(
+                arguments[1].isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(arguments[1])));
+        List<Path> parents = List.of(arguments).subList(2, arguments.length).stream()
+                .map(Path::of)
+                .toList();
+        new Supervisor(Integer.parseInt(arguments[0]), limit, parents).run();
+    }
+
+    private static List<OutputPipe> pipesOfOthers(List<Path> parents, OpenFileLimit limit) {
+        List<OutputPipe> pipes = new ArrayList<>();
+        for (Path parent : parents) {
+            for (File directory :
+                    Optional.ofNullable(parent.toFile().listFiles()).orElse(new File[0])) {
+                for (RunFile name : RunFile.PIPES) {
+                    Path path = name.in(directory.toPath());
+                    try {
+                        if (Files.exists(path)) {
+                            pipes.add(OutputPipe.ofOther(path, limit));
+                        }
+                    } catch (IOException e) {
+                        if (Files.exists(path)) { // else its run has just ended
+                            SupervisorEvent.warn(directory.getName(), e);
+                        }
+                    }
+                }
+            }
+        }
+        return pipes;
+    }
+
+    private void run() throws IOException {
+        // The JVM has opened its jars by now. It keeps them open, so an update can replace them.
+        for (int number : Descriptor.numbers().toArray()) {
+            Libc.FCNTL.attempt(number, F_SETFD, FD_CLOEXEC); // that of the listing itself is closed already
+        }
+        for (int i = 0; i < STARTERS; i++) {
+            Thread.ofPlatform().name("starter").daemon().start(this::startCommands);
+        }
+        SupervisorEvent.print(SupervisorEvent.Kind.READY, "", "");
+        watcher.run();
+    }
+
+    private void startCommands() {
+        try {
+            try {
+                Libc.NICE.attempt(nice); // on Linux, it applies to this thread and its children
+                for (Optional<SpawnOrder> order = nextOrder(); order.isPresent(); order = nextOrder()) {
+                    starter.start(order.get());
+                    watcher.attempted();
+                }
+            } finally {
+                if (starters.decrementAndGet() == 0) {
+                    watcher.finish();
+                }
+            }
+        } catch (IOException e) {
+            SupervisorEvent.warn("", e);
+        }
+    }
+
+    private synchronized Optional<SpawnOrder> nextOrder() throws IOException {
+        try {
+            return Optional.of(SpawnOrder.read(orders));
+        } catch (EOFException e) { // the node has ended, perhaps in the middle of an order
+            return Optional.empty();
+        }
+    }
+}

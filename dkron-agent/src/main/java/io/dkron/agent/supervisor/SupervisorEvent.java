@@ -1,0 +1,46 @@
+package io.dkron.agent.supervisor;
+
+import java.util.Arrays;
+
+/**
+ * A line that the supervisor prints for its node.
+ *
+ * @param run see {@link SpawnOrder#run}; empty text if it is about none
+ */
+public record SupervisorEvent(Kind kind, String run, String detail) {
+    public enum Kind {
+        /** It takes orders. */
+        READY,
+        /** The run's output has grown by much. */
+        GREW,
+        /** The first process has ended, and others still have the output open. {@link #ENDED} follows. */
+        LEFT_BEHIND,
+        /** The detail is an {@link ExitStatus}. It is empty if that is unknown, or if somebody else has the run's claim. */
+        ENDED,
+        /** A limit kept the run from starting, and it may be ordered again. */
+        BLOCKED,
+        /** The run will never start. */
+        FAILED,
+        /** For the node's log. */
+        WARNING
+    }
+
+    /** What the JVM prints by itself becomes a warning. */
+    public static SupervisorEvent parse(String line) {
+        String[] parts = line.split(" ", 3);
+        return Arrays.stream(Kind.values())
+                .filter(kind -> parts.length == 3 && kind.name().equals(parts[0]))
+                .findFirst()
+                .map(kind -> new SupervisorEvent(kind, parts[1], parts[2]))
+                .orElseGet(() -> new SupervisorEvent(Kind.WARNING, "", line));
+    }
+
+    /** Nobody reads it once the node has ended, which a {@code PrintStream} ignores. */
+    static void print(Kind kind, String run, String detail) {
+        System.out.println(String.join(" ", kind.name(), run, detail.replace('\n', ' ')));
+    }
+
+    static void warn(String run, Throwable cause) {
+        print(Kind.WARNING, run, cause.toString());
+    }
+}
