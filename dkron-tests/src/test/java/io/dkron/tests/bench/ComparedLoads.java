@@ -43,7 +43,7 @@ final class ComparedLoads {
     List<List<Row>> byKind() {
         return List.of(
                 List.of(() -> runNow(1), () -> runNow(8)),
-                List.of(this::shellRuns, () -> burst(200)),
+                List.of(this::shellRuns, this::longCommands, () -> burst(200)),
                 List.of(() -> create(1, 300), () -> create(16, 1_000), () -> create(64, 1_700)),
                 List.of(
                         () -> figures.accept(
@@ -162,6 +162,28 @@ final class ComparedLoads {
                 "processor time of a shell run at 50 a second, ms",
                 (ProcessorTime.ofOthers() - before) * 1e3 / (jobs * seconds));
         delete("each-", jobs);
+    }
+
+    private void longCommands() throws IOException, InterruptedException {
+        int jobs = 40;
+        int period = 3;
+        int bursts = 3;
+        send(
+                8,
+                jobs,
+                (wire, n) -> save(
+                        wire,
+                        Api.shell("long-" + n, "*/" + period + " * * * * *", "sleep 2")
+                                .toString()));
+        Instant from = Instant.ofEpochSecond((Instant.now().getEpochSecond() / period + 2) * period)
+                .minusMillis(100);
+        Clock.sleepUntil(from);
+        double before = ProcessorTime.ofOthers();
+        Clock.sleepUntil(from.plusSeconds(bursts * period));
+        figures.accept(
+                "processor time of each of 40 long commands at once, ms",
+                (ProcessorTime.ofOthers() - before) * 1e3 / (jobs * bursts));
+        delete("long-", jobs);
     }
 
     private void burst(int jobs) throws IOException, InterruptedException {

@@ -25,7 +25,7 @@ final class ComparisonTable {
         System.err.println(system + ": " + row + ": " + text(value));
     }
 
-    /** Prints the median of each figure. A cell is empty if its system has no figure. */
+    /** Prints the median of each figure, and its range if there were several rounds. A cell is empty if its system has no figure. */
     void print() {
         String first = systems.get(0);
         List<String> others = systems.subList(1, systems.size());
@@ -36,7 +36,7 @@ final class ComparisonTable {
         printLine(Collections.nCopies(head.size(), "---"));
         for (String row : rows.keySet()) {
             List<String> cells = new ArrayList<>(List.of(row));
-            systems.forEach(system -> cells.add(text(median(row, system))));
+            systems.forEach(system -> cells.add(text(median(row, system)) + range(row, system)));
             others.forEach(other -> cells.add(format("%.2f", median(row, first) / median(row, other))));
             printLine(cells);
         }
@@ -44,6 +44,13 @@ final class ComparisonTable {
 
     private double median(String row, String system) {
         return new Samples(rows.get(row).getOrDefault(system, List.of())).median();
+    }
+
+    private String range(String row, String system) {
+        List<Double> values = rows.get(row).getOrDefault(system, List.of());
+        return values.size() < 2
+                ? ""
+                : " (" + text(Collections.min(values)) + "–" + text(Collections.max(values)) + ")";
     }
 
     private static void printLine(List<String> cells) {
