@@ -132,6 +132,17 @@ class InstallationIT {
         }
     }
 
+    /** JDK 25 replays the training: a method that stopped at the first tier there never reaches the optimising compiler. */
+    @Test
+    void theTrainingCompilesAtTheSecondTier() throws Exception {
+        String jdk = javaThatDoes("echo \"$*\"").substring("JAVA_HOME=".length());
+
+        assertThat(dkron(Map.of("JAVA_HOME", jdk, "DKRON_JAVA_OPTS", ""), "optimize")
+                        .output())
+                .contains("-XX:AOTCacheOutput=", "-XX:TieredStopAtLevel=2")
+                .doesNotContain("TieredStopAtLevel=1");
+    }
+
     /** What the JVM says of its collector and heap; it ends before Dkron starts. */
     private String heap(String flags, String... arguments) throws Exception {
         String all = flags + " -XX:MaxHeapSize=256m -Xlog:gc:stdout -XshowSettings:vm -version";
