@@ -37,6 +37,11 @@ public final class Membership implements ClusterService.View {
     private final Supplier<Map<String, Duration>> clocks;
     private final ExecutorService workers;
 
+    // Each save needs both for its warnings. Plug-ins are loaded only at the start, so only the members change.
+    private final PeersCache<List<Member>> outlook =
+            new PeersCache<>(peers -> peers.stream().map(Peer::outlook).toList());
+    private final PeersCache<List<Installed>> executors = new PeersCache<>(this::executorsOf);
+
     /** @param clocks how far the clocks of other servers are ahead, by name */
     public Membership(
             ClusterPart cluster,
@@ -66,7 +71,7 @@ public final class Membership implements ClusterService.View {
     /** The members as the engine needs them, see {@link Peer#outlook}. */
     @Override
     public List<Member> outlook() {
-        return cluster.peers().all().stream().map(Peer::outlook).toList();
+        return outlook.get(cluster.peers().all());
     }
 
     /** {@inheritDoc} This node counts as leader only while its engine is in step with the store. */
@@ -86,21 +91,25 @@ public final class Membership implements ClusterService.View {
 
     @Override
     public boolean hasExecutor(String name) {
-        return offers().containsKey(name);
+        return offers(cluster.peers().all()).containsKey(name);
     }
 
     @Override
     public List<Installed> executors() {
+        return executors.get(cluster.peers().all());
+    }
+
+    private List<Installed> executorsOf(List<Peer> peers) {
         Map<String, List<ConfigKey>> own = new HashMap<>(agent.executors());
         Map.of(ContainerConfig.EXECUTOR, ContainerKeys.all(), KubernetesConfig.EXECUTOR, ContainerKeys.kubernetes())
                 .forEach((name, keys) -> {
-                    if (cluster.peers().all().stream()
+                    if (peers.stream()
                             .map(Peer::member)
                             .anyMatch(member -> member.alive() && member.hasBuiltIn(name))) {
                         own.putIfAbsent(name, keys); // often only agents have it
                     }
                 });
-        return offers().entrySet().stream()
+        return offers(peers).entrySet().stream()
                 .map(each -> new Installed(
                         each.getKey(), own.getOrDefault(each.getKey(), List.of()), List.copyOf(each.getValue())))
                 .toList();
@@ -116,9 +125,9 @@ public final class Membership implements ClusterService.View {
     }
 
     /** Names of executors, each with the names of the living members that have it. */
-    private SortedMap<String, SortedSet<String>> offers() {
+    private static SortedMap<String, SortedSet<String>> offers(List<Peer> peers) {
         SortedMap<String, SortedSet<String>> offers = new TreeMap<>();
-        for (Peer peer : cluster.peers().all()) {
+        for (Peer peer : peers) {
             if (peer.member().alive()) {
                 peer.executors()
                         .forEach(name -> offers.computeIfAbsent(name, any -> new TreeSet<>())
