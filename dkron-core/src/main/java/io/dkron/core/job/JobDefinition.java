@@ -104,14 +104,24 @@ public final class JobDefinition {
     /** All parents with their conditions: that of {@code parent_job}, then those of {@code needs}. */
     public List<Need> needs() {
         List<Need> listed = get(JobFields.NEEDS);
-        return parent().map(parent -> Stream.concat(Stream.of(Need.successOf(parent)), listed.stream())
-                        .toList())
-                .orElse(listed);
+        if (parent().isEmpty()) {
+            return listed;
+        }
+        Need first = Need.successOf(parent().get());
+        return listed.isEmpty()
+                ? List.of(first)
+                : Stream.concat(Stream.of(first), listed.stream()).toList();
     }
 
     /** The jobs of {@link #needs}. */
     public List<JobName> parents() {
-        return hasParents() ? needs().stream().map(Need::job).distinct().toList() : List.of();
+        List<Need> needs = needs();
+        // A walk through a pipeline calls this for each step, and most steps have one parent.
+        return switch (needs.size()) {
+            case 0 -> List.of();
+            case 1 -> List.of(needs.getFirst().job());
+            default -> needs.stream().map(Need::job).distinct().toList();
+        };
     }
 
     /** Whether the job runs after others, and so has no firings of its own. */

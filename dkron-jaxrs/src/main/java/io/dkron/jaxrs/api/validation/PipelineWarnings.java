@@ -25,7 +25,7 @@ record PipelineWarnings(PipelineGraph graph, Predicate<Job> visible) {
     /** @param chain the job and all below it */
     List<Problem> of(Job job, Set<JobName> chain) {
         Problems warnings = new Problems();
-        List<Job> roots = graph.roots(job.name());
+        List<Job> roots = dependsOnRoots(job.definition()) ? graph.roots(job.name()) : List.of();
         if (!roots.isEmpty() && roots.stream().allMatch(visible)) {
             if (joinsWithoutPeriod(job.definition())
                     && !job.definition().isSet(JobFields.ROUND_STARTS_WITH)
@@ -64,6 +64,11 @@ record PipelineWarnings(PipelineGraph graph, Predicate<Job> visible) {
                                 + " only has tasks, and a task starts no followers: only a manual run of it does"));
         warnings.addAll(new BranchWarnings(this::readable).of(job.definition()));
         return warnings.list();
+    }
+
+    /** Finding the roots takes a walk through all steps above, which most steps can be spared. */
+    private static boolean dependsOnRoots(JobDefinition job) {
+        return job.parents().size() > 1 || job.isSet(JobFields.PARAMS);
     }
 
     private Optional<JobDefinition> readable(JobName name) {
