@@ -13,12 +13,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The stored form of changes. Subject and id are in the key. Unknown fields are ignored, so later versions can add some. Pure.
  */
 public final class ChangeRecords {
     private static final int DIGITS = 20;
+    private static final Pattern ID = Pattern.compile("0\\d{" + (DIGITS - 1) + "}");
 
     private ChangeRecords() {}
 
@@ -66,7 +68,7 @@ public final class ChangeRecords {
     public static Optional<Place> place(String path) {
         int kind = path.indexOf('/');
         int name = path.lastIndexOf('/');
-        if (kind < 0 || name <= kind || !path.substring(name + 1).matches("0\\d{" + (DIGITS - 1) + "}")) {
+        if (kind < 0 || name <= kind || !ID.matcher(path.substring(name + 1)).matches()) {
             return Optional.empty();
         }
         return Optional.of(new Place(

@@ -30,6 +30,7 @@ import io.dkron.core.verdict.VerdictProvider;
 import io.dkron.core.verdict.VerdictSource;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +39,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * The jobs and the records that apply to them, for one request.
@@ -136,10 +136,14 @@ public record JobFacts(
     }
 
     List<Suspension> suspensionsOf(Job job) {
-        return Stream.concat(
-                        Suspension.afterFailures(job).stream(),
-                        suspensions.stream().filter(each -> each.covers(job.definition())))
-                .toList();
+        List<Suspension> covering = new ArrayList<>();
+        Suspension.afterFailures(job).ifPresent(covering::add);
+        for (Suspension each : suspensions) {
+            if (each.covers(job.definition())) {
+                covering.add(each);
+            }
+        }
+        return List.copyOf(covering);
     }
 
     Optional<WorkFault> quarantineOf(Job job) {

@@ -173,16 +173,19 @@ public final class SituationReader {
         }
         boolean awaitsStep =
                 step.filter(its -> its.state() == SituationState.WAITING).isPresent();
-        List<SituationReason> all = Stream.of(
-                        miss.stream(),
-                        step.stream(),
-                        steps.ofPipelineStart(job).filter(its -> !awaitsStep || its.state() == NOT_REACHED),
-                        outcomes.ofLastResult(job).or(() -> outcomes.ofStepsBeforeHead(job)).stream())
-                .flatMap(Function.identity())
-                .sorted(Comparator.comparingInt(SituationReader::rank))
-                .toList();
-        boolean behind = all.stream().anyMatch(each -> each.state() == NOT_REACHED || each.state() == MISSED);
-        return all.stream().filter(each -> !behind || each.state() != SUCCESS).toList();
+        // No streams of streams here: the overview and the list of jobs call this for every job.
+        List<SituationReason> all = new ArrayList<>();
+        miss.ifPresent(all::add);
+        step.ifPresent(all::add);
+        steps.ofPipelineStart(job)
+                .filter(its -> !awaitsStep || its.state() == NOT_REACHED)
+                .forEach(all::add);
+        outcomes.ofLastResult(job).or(() -> outcomes.ofStepsBeforeHead(job)).ifPresent(all::add);
+        all.sort(Comparator.comparingInt(SituationReader::rank));
+        if (all.stream().anyMatch(each -> each.state() == NOT_REACHED || each.state() == MISSED)) {
+            all.removeIf(each -> each.state() == SUCCESS);
+        }
+        return all;
     }
 
     private static int rank(SituationReason reason) {

@@ -46,6 +46,9 @@ record StallExplainer(JobFacts facts) {
 
     /** The alert's text is the source, since only the leader knows the workers, and for how long work has waited. */
     Optional<SituationReason> ofMissingTarget(Job job) {
+        if (!job.state().watch().isOpen(Alert.Kind.WORK_STALLED)) {
+            return Optional.empty();
+        }
         String pointer = LostRunText.seeExplain(job.name());
         return job.state()
                 .watch()

@@ -76,7 +76,7 @@ final class StepExplainer {
 
     /** What is going on above the job outside a chain run: a run that has yet to start, or one that gave way to another. */
     Stream<SituationReason> ofPipelineStart(Job job) {
-        if (job.definition().disabledOrRetired()) {
+        if (!job.definition().hasParents() || job.definition().disabledOrRetired()) {
             return Stream.empty();
         }
         return Stream.concat(

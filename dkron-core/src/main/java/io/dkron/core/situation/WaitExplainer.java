@@ -191,6 +191,9 @@ final class WaitExplainer {
 
     /** For those of these executions that run or wait: one reason for each cause, about the oldest one. */
     List<SituationReason> ofUnended(Job job, List<Execution> executions) {
+        if (executions.isEmpty()) {
+            return List.of();
+        }
         Map<String, SituationReason> byCause = new LinkedHashMap<>();
         List<Execution> running =
                 executions.stream().filter(WaitExplainer::isRunning).toList();

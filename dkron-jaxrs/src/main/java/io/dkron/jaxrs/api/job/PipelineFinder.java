@@ -38,6 +38,9 @@ public record PipelineFinder(JobService jobs, JobVisibility sight) {
 
     /** The jobs of this job's pipeline, each after its parents. The order is the same for each of them. */
     public List<Job> of(Job job) {
+        if (parents(job.name()).isEmpty() && dependents(job.name()).isEmpty()) {
+            return existing(List.of(job.name())); // most jobs, and a folded list asks about each
+        }
         Set<JobName> members = new TreeSet<>(Lineage.reachable(
                 List.of(job.name()),
                 name -> Stream.concat(parents(name).stream(), dependents(name).stream())

@@ -219,6 +219,7 @@ public class OverviewResource {
                 visibility.alertedAmong(records.all(StoredKinds.ORPHANED_RUNS).values());
         json.startArray();
         Stream.concat(all.stream(), deleted.stream())
+                .filter(job -> job.state().watch().isOpen(kind))
                 .flatMap(job -> job.state().watch().open(kind).stream().map(alert -> Map.entry(job.name(), alert)))
                 .sorted(Map.Entry.comparingByValue(Comparator.comparing(Alert::opened)))
                 .limit(MOST_BROKEN)
