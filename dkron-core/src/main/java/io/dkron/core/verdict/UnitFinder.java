@@ -33,6 +33,9 @@ final class UnitFinder {
     /** The jobs of a pipeline ask about the same times. */
     private final Map<Query, List<WorkUnit>> scheduled = new HashMap<>();
 
+    /** Finding a follower's zone takes a walk to its roots, and it is needed for each of its units. */
+    private final Map<JobName, ZoneId> zoneByJob = new HashMap<>();
+
     UnitFinder(OutcomeIndex index) {
         this.index = index;
     }
@@ -106,7 +109,7 @@ final class UnitFinder {
     }
 
     ZoneId zoneOf(JobOutcomes own) {
-        return index.namer.zoneOf(own.job, own.axis);
+        return zoneByJob.computeIfAbsent(own.job.name(), _ -> index.namer.zoneOf(own.job, own.axis));
     }
 
     /** The unit that a new run for this time would work for, in its recorded form. */

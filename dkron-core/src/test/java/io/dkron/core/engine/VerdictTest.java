@@ -31,6 +31,7 @@ import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictState;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +64,19 @@ class VerdictTest {
                         Integer.toString(
                                 pipeline.last(parent.value(), day).orElseThrow().number())));
         assertThat(pipeline.last(job, day).orElseThrow().inputs()).isEqualTo(newest);
+    }
+
+    @Test
+    void theNextRequestSeesTheNewZoneOfAFirstJobInItsFollower() {
+        days.runs.save("extract", daily(2), "'timezone':'Europe/Berlin'");
+        days.runs.save("load", "'parent_job':'extract'");
+        assertThat(pipeline.reader.verdicts().reader().zoneOf(bench.job("load")))
+                .isEqualTo(ZoneId.of("Europe/Berlin"));
+
+        days.runs.save("extract", daily(2), "'timezone':'Asia/Tokyo'");
+
+        assertThat(pipeline.reader.verdicts().reader().zoneOf(bench.job("load")))
+                .isEqualTo(ZoneId.of("Asia/Tokyo"));
     }
 
     @ParameterizedTest
