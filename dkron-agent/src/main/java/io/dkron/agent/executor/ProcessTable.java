@@ -7,6 +7,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -117,6 +118,23 @@ final class ProcessTable {
         List<Entry> tree = new ArrayList<>();
         members.forEach(pid -> tree.add(byPid.get(pid)));
         return tree;
+    }
+
+    /** The oldest leader of a session whose standard output or error is a file in this directory. */
+    Optional<Entry> firstWithFileIn(Path directory) {
+        return byPid.values().stream()
+                .filter(entry -> entry.pid() == entry.session())
+                .filter(entry -> isIn(directory, entry, "1") || isIn(directory, entry, "2"))
+                .min(Comparator.comparingLong(Entry::start).thenComparingLong(Entry::pid));
+    }
+
+    private static boolean isIn(Path directory, Entry entry, String descriptor) {
+        try {
+            return Files.readSymbolicLink(PROC.resolve(Long.toString(entry.pid()), "fd", descriptor))
+                    .startsWith(directory);
+        } catch (IOException e) {
+            return false; // it has ended, or is another user's
+        }
     }
 
     /** Whether TERM does nothing to the process. */

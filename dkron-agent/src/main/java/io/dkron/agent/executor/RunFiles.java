@@ -124,6 +124,11 @@ final class RunFiles {
         return ExitStatus.parse(textOrEmpty(RunFile.STATUS.fileName()));
     }
 
+    /** See {@link ExitStatus#INTERRUPTED}. */
+    boolean wasInterrupted() throws IOException {
+        return textOrEmpty(RunFile.STATUS.fileName()).startsWith(ExitStatus.INTERRUPTED);
+    }
+
     /** When the status was written. */
     Instant endedAt() throws IOException {
         return Files.getLastModifiedTime(RunFile.STATUS.in(directory)).toInstant();

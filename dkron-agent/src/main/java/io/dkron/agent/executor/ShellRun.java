@@ -61,6 +61,9 @@ final class ShellRun implements Run {
     private volatile Optional<Supplier<SpawnOrder>> spawnOrder = Optional.empty();
     private volatile Optional<ProcessTable.Entry> first = Optional.empty();
     private volatile boolean foundAgain;
+    private volatile boolean isWatched;
+    /** A stop has reached the first process before that had ended. */
+    private volatile boolean wasSignalled;
     /** Why it could not start when it last waited for a supervisor. */
     private volatile Optional<String> blockedBy = Optional.empty();
     /** The first process has ended, or will never start. */
@@ -135,6 +138,8 @@ final class ShellRun implements Run {
         stopping = Optional.of(stop.get().reason());
         remark = stop.get().remark();
         first = files.readClaim().filter(claim -> isThisBoot(claim.boot())).flatMap(RunFiles.Claim::process);
+        wasSignalled = first.filter(process -> stop.get().processes().stream().anyMatch(process::isSame))
+                .isPresent();
         if (first.isEmpty() || stop.get().processes().isEmpty()) {
             terminated.complete(Optional.of(lastOutputAt())); // the only trace of a clean-up that no node watched
         } else {
@@ -186,6 +191,7 @@ final class ShellRun implements Run {
 
     /** Looks after a run that no supervisor will report: found after a restart, or its supervisor was killed. */
     void watch() {
+        isWatched = true;
         shareOutput();
         keepLooking();
     }
@@ -213,12 +219,23 @@ final class ShellRun implements Run {
                     && !isThisBoot(claim.get().boot())
                     && !claim.get().boot().isEmpty()) {
                 fail(Reason.NODE_STOPPED, "the machine was restarted while it ran");
+            } else if (files.wasInterrupted()) {
+                endWithoutStatus("its supervisor got TERM while it ran, as in a shutdown");
             } else if (goneFor(SETTLE)) {
                 context.output().lost("its supervisor ended first, so a part of it may be missing");
-                fail(Reason.OUTCOME_UNKNOWN, "exit status unknown: its supervisor was gone when it ended");
+                endWithoutStatus("its supervisor was gone when it ended");
             }
         } catch (IOException e) {
             fail(Reason.OUTCOME_UNKNOWN, "exit status unknown: " + e.getMessage());
+        }
+    }
+
+    /** The status does not matter if the node has ended the process itself. */
+    private void endWithoutStatus(String why) {
+        if (wasSignalled) {
+            end(Optional.empty(), context.clock().instant(), "");
+        } else {
+            fail(Reason.OUTCOME_UNKNOWN, "exit status unknown: " + why);
         }
     }
 
@@ -411,6 +428,9 @@ final class ShellRun implements Run {
         if (first.isEmpty()) {
             first = files.readClaim().flatMap(RunFiles.Claim::process);
         }
+        if (first.isEmpty() && isWatched && files.isOutputOpen()) { // its supervisor was killed before it could name it
+            first = ProcessTable.read().firstWithFileIn(files.directory().toRealPath());
+        }
         return first;
     }
 
@@ -423,6 +443,7 @@ final class ShellRun implements Run {
                         files, first.get(), context.clock().instant().plus(grace));
                 // Before the signal, or a node that dies in between would take the status of a trap for a success.
                 files.writeStop(new RunFiles.Stop(reason, note, terminator.remaining()));
+                wasSignalled = terminator.remaining().stream().anyMatch(first.get()::isSame);
                 terminator.signal(grace);
                 later(FIRST_STOP_POLL, () -> poll(terminator), false);
                 return;

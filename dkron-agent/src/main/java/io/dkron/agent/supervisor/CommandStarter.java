@@ -86,7 +86,7 @@ final class CommandStarter {
         }
         Optional<SecretMatcher> secrets = order.masked().map(forms -> new SecretMatcher(forms.texts()));
         OutputPipe output = OutputPipe.create(order, secrets, limit);
-        StartedCommand command = new StartedCommand(order, secrets, output);
+        StartedCommand command = new StartedCommand(order, secrets, output, watcher.termFromNow());
         int pid;
         try {
             pid = spawn(order, output.descriptor());

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /** Waits for the output and the end of all commands on one thread, the one that calls {@link #run}. */
 final class CommandWatcher {
@@ -44,6 +46,7 @@ final class CommandWatcher {
     private final MemorySegment info = Arena.global().allocate(JAVA_LONG, SIGNAL_LONGS);
     private final Map<Integer, StartedCommand> byProcess = new ConcurrentHashMap<>();
     private final Map<Integer, OutputPipe> byDescriptor = new ConcurrentHashMap<>();
+    private final AtomicLong terms = new AtomicLong();
     private final long self = ProcessHandle.current().pid();
     private final List<OutputPipe> ofOthers;
     private final int epoll;
@@ -72,6 +75,12 @@ final class CommandWatcher {
             SupervisorEvent.warn("", e);
         }
         byProcess.put(pid, command);
+    }
+
+    /** Tells whether this process has got TERM since this call. Safe from any thread. */
+    BooleanSupplier termFromNow() {
+        long before = terms.get();
+        return () -> terms.get() > before;
     }
 
     /** Call it after each attempt to start a command, from any thread. */
@@ -134,7 +143,7 @@ final class CommandWatcher {
     private void readSignals() throws IOException {
         while (Libc.READ.attempt(signals, info.address(), info.byteSize()) > 0) {
             if (info.get(JAVA_INT, 0) == Signal.TERM.number()) {
-                byProcess.values().forEach(StartedCommand::interrupt);
+                terms.incrementAndGet();
             }
         }
     }

@@ -14,6 +14,9 @@ import java.util.regex.Pattern;
  * @param hasLostOutput whether a part of its output could not be written
  */
 public record ExitStatus(int code, boolean isSignal, boolean hasLostOutput) {
+    /** Stands in the place of status 0 if the supervisor has got TERM while the command ran. */
+    public static final String INTERRUPTED = "interrupted";
+
     private static final Pattern TEXT = Pattern.compile("(?s)(.*?)exit (\\d{1,3}) (\\d{1,4})( lost)?\n.*");
     private static final int SIGNALLED = 128;
     private static final int LAST_SIGNAL = 64;

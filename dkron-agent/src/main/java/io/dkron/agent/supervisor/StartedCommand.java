@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** A run whose claim this supervisor holds. For one thread at a time. */
 final class StartedCommand {
@@ -26,9 +27,12 @@ final class StartedCommand {
     private final boolean hasOtherUser;
     private final Optional<SecretMatcher> secrets;
     private final OutputPipe output;
-    private boolean isInterrupted;
+    private final BooleanSupplier isInterrupted;
 
-    StartedCommand(SpawnOrder order, Optional<SecretMatcher> secrets, OutputPipe output) {
+    /** @param isInterrupted whether somebody has sent TERM to all processes. A script with a trap then exits with 0, without having done its work */
+    StartedCommand(
+            SpawnOrder order, Optional<SecretMatcher> secrets, OutputPipe output, BooleanSupplier isInterrupted) {
+        this.isInterrupted = isInterrupted;
         run = order.run();
         directory = order.directory();
         hasOtherUser = order.hasOtherUser();
@@ -38,11 +42,6 @@ final class StartedCommand {
 
     OutputPipe output() {
         return output;
-    }
-
-    /** Somebody is sending TERM to all processes. A script with a trap then exits with 0, without having done its work. */
-    void interrupt() {
-        isInterrupted = true;
     }
 
     /** Stores the status last, since a node that finds it takes the other files as complete. */
@@ -56,8 +55,8 @@ final class StartedCommand {
         if (!output.isClosed()) {
             SupervisorEvent.print(Kind.LEFT_BEHIND, run, "");
         }
-        String text = isInterrupted && status.code() == 0
-                ? ""
+        String text = isInterrupted.getAsBoolean() && status.code() == 0
+                ? ExitStatus.INTERRUPTED
                 : status.withLostOutput(output.hasLost()).text();
         try (Descriptor file = Descriptor.open(RunFile.STATUS.in(directory), O_WRONLY)) {
             file.write((text + "\n").getBytes(US_ASCII));

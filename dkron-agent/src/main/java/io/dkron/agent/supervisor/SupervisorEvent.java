@@ -15,7 +15,7 @@ public record SupervisorEvent(Kind kind, String run, String detail) {
         GREW,
         /** The first process has ended, and others still have the output open. {@link #ENDED} follows. */
         LEFT_BEHIND,
-        /** The detail is an {@link ExitStatus}. It is empty if that is unknown, or if somebody else has the run's claim. */
+        /** The detail is an {@link ExitStatus}, unless that is unknown or somebody else has the run's claim. */
         ENDED,
         /** A limit kept the run from starting, and it may be ordered again. */
         BLOCKED,

@@ -34,6 +34,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The shell executor under a runner, with real processes. */
 @Tag("slow")
@@ -471,6 +473,33 @@ class ShellRunTest {
         assertThat(report.error()).startsWith("exit status unknown");
         assertThat(text(report)).isEqualTo("a\n" + "\0".repeat(200_000) + "b\n");
         assertThat(text(node.run(direct("echo works")))).isEqualTo("works\n");
+    }
+
+    /** The second command leaves the claim as it is if the supervisor is killed just after the start. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "sed -i 2d \"${DKRON_RESULT%/*}/claim\";"})
+    void aRunWhoseSupervisorWasKilledCanStillBeCancelled(String more) {
+        RunOrder order = shell("kill -9 $PPID; " + more + " exec sleep 311");
+        node.accept(order);
+        await("the process").until(() -> !sleepers("311").isEmpty());
+
+        node.runner.cancel(TestNode.FENCE, List.of(order.key()));
+
+        assertThat(node.result(order).state()).isEqualTo(ExecutionState.CANCELLED);
+    }
+
+    @Test
+    void afterATermTheSupervisorGoesOnAndOnlyTheSuccessesOfThatTimeAreInDoubt() {
+        String term = "echo $PPID; kill $PPID; exit ";
+
+        RunReport doubtful = node.run(shell(term + 0));
+
+        assertThat(doubtful.error()).startsWith("exit status unknown: its supervisor got TERM");
+        assertThat(doubtful.lost()).isEmpty();
+        assertThat(node.run(shell(term + 3)).error()).isEqualTo("exit status 3");
+        RunReport later = node.run(shell("echo $PPID"));
+        assertThat(later.state()).isEqualTo(ExecutionState.SUCCESS);
+        assertThat(text(later)).isEqualTo(text(doubtful));
     }
 
     @Test
