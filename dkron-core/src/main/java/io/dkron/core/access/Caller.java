@@ -50,7 +50,9 @@ public record Caller(String name, List<Grant> grants) {
 
     /** An application may schedule, read and cancel the tasks of its own methods. */
     public boolean worksOn(JobDefinition job) {
-        return WorkerTarget.of(job).filter(target -> mayWork(target.app())).isPresent();
+        return WorkerTarget.declaring(job)
+                .filter(target -> mayWork(target.app()))
+                .isPresent();
     }
 
     /** The grants with which this caller may save the job: they cover it, and it has the tags that they require. */

@@ -1,6 +1,7 @@
 package io.dkron.core.chain;
 
 import io.dkron.core.execution.RunClass;
+import io.dkron.core.execution.TaskInput;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobName;
@@ -62,6 +63,7 @@ public record ChainRun(
      * @param rerun the caller chose the instant
      * @param unit of the root; empty if an older version wrote the record
      * @param previous the scheduled instant before {@code at}, if the root has got one
+     * @param task the task that it works for. Such a chain run has no day, and only the steps of its own pipeline
      */
     public record Origin(
             Trigger trigger,
@@ -71,7 +73,8 @@ public record ChainRun(
             Optional<String> backfill,
             boolean rerun,
             Optional<WorkUnit> unit,
-            Optional<Instant> previous) {
+            Optional<Instant> previous,
+            Optional<TaskInput> task) {
         public Origin {
             params = Collections.unmodifiableSortedMap(new TreeMap<>(params));
         }
@@ -154,6 +157,10 @@ public record ChainRun(
         return origin.at();
     }
 
+    public boolean isForTask() {
+        return origin.task().isPresent();
+    }
+
     public Optional<String> backfill() {
         return origin.backfill();
     }
@@ -178,6 +185,9 @@ public record ChainRun(
 
     /** That of the runs that it starts from now on. */
     public RunClass runClass() {
+        if (isForTask()) {
+            return RunClass.TASK_STEP;
+        }
         return backfill().isPresent() ? RunClass.BACKFILL : isRerun() ? RunClass.RERUN : RunClass.REGULAR;
     }
 
@@ -277,7 +287,8 @@ public record ChainRun(
                 backfill(),
                 origin.rerun(),
                 Optional.of(unit),
-                origin.previous());
+                origin.previous(),
+                origin.task());
         return new ChainRun(id, root, named, startedAt, finishedAt, state, resume, steps);
     }
 

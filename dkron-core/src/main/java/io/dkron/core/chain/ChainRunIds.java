@@ -50,6 +50,12 @@ public final class ChainRunIds {
         return steps(id) + job(job);
     }
 
+    /** The id of the workspace of this head's steps. Each run of the head begins a new one. */
+    public static String workspace(String id, ChainStep head) {
+        return id + "-"
+                + hash(head.uid() + "/" + head.run().orElseThrow().group()).substring(0, ROOT_LENGTH);
+    }
+
     /** What the names of the job's {@link PeriodJoin}s begin with. */
     public static String periods(String jobUid) {
         return hash(jobUid) + "/";

@@ -1,5 +1,7 @@
 package io.dkron.core.chain;
 
+import io.dkron.core.execution.ItemSummary;
+import io.dkron.core.execution.TaskInput;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobName;
@@ -57,6 +59,7 @@ public final class ChainRunJson {
             run.finishedAt().ifPresent(at -> json.time("finished_at", at));
             origin.unit().ifPresent(unit -> unit.write(json));
             origin.previous().ifPresent(at -> json.time("previous", at));
+            origin.task().ifPresent(task -> task.write(json, "task"));
             run.resume().timedFrom().ifPresent(at -> json.time("timed_from", at));
             if (run.resume().rootNumber() != 0) {
                 json.number("root_number", run.resume().rootNumber());
@@ -78,7 +81,8 @@ public final class ChainRunJson {
                                 Optional.of(in.text("backfill", "")).filter(id -> !id.isEmpty()),
                                 in.bool("rerun", false),
                                 WorkUnit.read(in),
-                                in.time("previous")),
+                                in.time("previous"),
+                                TaskInput.read(in, "task")),
                         required(in, "started_at"),
                         in.time("finished_at"),
                         ChainRun.State.valueOf(constant(in)),
@@ -118,6 +122,11 @@ public final class ChainRunJson {
                 json.bool("followers_due", true);
             }
             step.unit().ifPresent(unit -> unit.write(json));
+            step.earlier().ifPresent(end -> {
+                end(json.name("earlier").startObject(), end);
+                json.endObject();
+            });
+            step.workspace().ifPresent(place -> json.text("workspace", place));
         });
     }
 
@@ -142,7 +151,9 @@ public final class ChainRunJson {
                                         in.time("finished_at"))),
                         ends(in, "joined"),
                         in.bool("followers_due", false),
-                        WorkUnit.read(in)));
+                        WorkUnit.read(in),
+                        in.object("earlier").map(end -> read(end, ChainRunJson::end)),
+                        in.raw("workspace").map(Object::toString)));
     }
 
     private static List<Need> needs(JsonFields in) {
@@ -296,6 +307,7 @@ public final class ChainRunJson {
         if (end.excused()) {
             json.bool("excused", true);
         }
+        end.items().ifPresent(items -> items.write(json));
     }
 
     public static ParentEnd end(JsonFields in) {
@@ -309,7 +321,8 @@ public final class ChainRunJson {
                 in.time("at"),
                 in.texts("params"),
                 in.integer("run_group", 0, Long.MAX_VALUE, 0),
-                in.bool("excused", false));
+                in.bool("excused", false),
+                ItemSummary.read(in));
     }
 
     private static ParentEnd.Omitted omitted(JsonFields in) {

@@ -23,6 +23,8 @@ import java.util.TreeMap;
  * @param joined the ends from other chain runs that it started with, for a resume
  * @param followersDue it has ended, but not all of its followers have been judged yet (protocol P31)
  * @param unit the job's work; empty until it is stored, and if an older version stored it
+ * @param earlier the end of its last run with items, with that run's group, if that did not succeed. Its next run goes on from there
+ * @param workspace for a head, the {@link Workspace#place} of its steps' folder; empty until one of them has started
  */
 public record ChainStep(
         JobName job,
@@ -33,7 +35,9 @@ public record ChainStep(
         Optional<Run> run,
         SortedMap<JobName, ParentEnd> joined,
         boolean followersDue,
-        Optional<WorkUnit> unit) {
+        Optional<WorkUnit> unit,
+        Optional<ParentEnd> earlier,
+        Optional<String> workspace) {
     /** The run group of a step. */
     public record Run(long group, Instant startedAt, Optional<Instant> finishedAt) {}
 
@@ -55,6 +59,8 @@ public record ChainStep(
                 Optional.empty(),
                 Collections.emptySortedMap(),
                 false,
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -151,39 +157,100 @@ public record ChainStep(
                         .contains(reason.code());
     }
 
+    /** See {@link #earlier}. */
+    public Optional<ParentEnd> itemsToContinue() {
+        if (status.items().isEmpty()) {
+            return earlier;
+        }
+        return run.filter(any -> state() != StepState.SUCCESS).map(own -> status.withGroup(own.group()));
+    }
+
     /** In that state, without a run. */
     public ChainStep become(StepState next, StepReason why) {
-        return new ChainStep(job, uid, needs, ParentEnd.of(next), why, Optional.empty(), joined, false, unit);
+        return new ChainStep(
+                job,
+                uid,
+                needs,
+                ParentEnd.of(next),
+                why,
+                Optional.empty(),
+                joined,
+                false,
+                unit,
+                itemsToContinue(),
+                Optional.empty());
     }
 
     /** @param group of the parent's run whose result has decided that; otherwise 0 */
     public ChainStep notNeeded(StepReason why, long group) {
         ParentEnd end = ParentEnd.of(StepState.NOT_REACHED).asExcused().withGroup(group);
-        return new ChainStep(job, uid, needs, end, why, Optional.empty(), joined, false, unit);
+        return new ChainStep(
+                job, uid, needs, end, why, Optional.empty(), joined, false, unit, Optional.empty(), Optional.empty());
     }
 
     public ChainStep running(long group, Instant now) {
         Optional<Run> started = Optional.of(new Run(group, now, Optional.empty()));
         return new ChainStep(
-                job, uid, needs, ParentEnd.of(StepState.RUNNING), StepReason.NONE, started, joined, false, unit);
+                job,
+                uid,
+                needs,
+                ParentEnd.of(StepState.RUNNING),
+                StepReason.NONE,
+                started,
+                joined,
+                false,
+                unit,
+                earlier,
+                workspace);
     }
 
     public ChainStep ended(ParentEnd end, StepReason why, Instant now) {
         Optional<Run> ended = run.map(own -> new Run(own.group(), own.startedAt(), Optional.of(now)));
-        return new ChainStep(job, uid, needs, end, why, ended, joined, false, unit);
+        return new ChainStep(
+                job,
+                uid,
+                needs,
+                end,
+                why,
+                ended,
+                joined,
+                false,
+                unit,
+                end.items().isPresent() ? Optional.empty() : earlier,
+                workspace);
     }
 
     /** Its failure as a success, with the results that the run has left. */
     public ChainStep marked(String note) {
         ParentEnd done = new ParentEnd(StepState.SUCCESS, List.of(), status.result(), status.omitted());
         return new ChainStep(
-                job, uid, needs, done, new StepReason(StepReason.MARKED, List.of(), note), run, joined, false, unit);
+                job,
+                uid,
+                needs,
+                done,
+                new StepReason(StepReason.MARKED, List.of(), note),
+                run,
+                joined,
+                false,
+                unit,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** With the success of a run outside its chain run in place of its own outcome. */
     public ChainStep adopting(Run other, ParentEnd end) {
         return new ChainStep(
-                job, uid, needs, end, StepReason.of(StepReason.RAN_ELSEWHERE), Optional.of(other), joined, false, unit);
+                job,
+                uid,
+                needs,
+                end,
+                StepReason.of(StepReason.RAN_ELSEWHERE),
+                Optional.of(other),
+                joined,
+                false,
+                unit,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** For display and verdicts, which keep many steps in memory. Of the joined ends, only those of variants stay. */
@@ -191,27 +258,60 @@ public record ChainStep(
         SortedMap<JobName, ParentEnd> variants = new TreeMap<>(joined);
         variants.values().removeIf(end -> end.variant().isEmpty());
         variants.replaceAll((parent, end) -> end.summary());
-        return new ChainStep(job, uid, needs, status.summary(), reason, run, variants, followersDue, unit);
+        return new ChainStep(
+                job,
+                uid,
+                needs,
+                status.summary(),
+                reason,
+                run,
+                variants,
+                followersDue,
+                unit,
+                Optional.empty(),
+                workspace);
     }
 
     public ChainStep withJoined(Map<JobName, ParentEnd> ends) {
-        return new ChainStep(job, uid, needs, status, reason, run, new TreeMap<>(ends), followersDue, unit);
+        return new ChainStep(
+                job, uid, needs, status, reason, run, new TreeMap<>(ends), followersDue, unit, earlier, workspace);
     }
 
     public ChainStep withNeeds(List<Need> parents) {
-        return new ChainStep(job, uid, parents, status, reason, run, joined, followersDue, unit);
+        return new ChainStep(job, uid, parents, status, reason, run, joined, followersDue, unit, earlier, workspace);
     }
 
     public ChainStep withUnit(WorkUnit work) {
-        return new ChainStep(job, uid, needs, status, reason, run, joined, followersDue, Optional.of(work));
+        return new ChainStep(
+                job, uid, needs, status, reason, run, joined, followersDue, Optional.of(work), earlier, workspace);
     }
 
     /** With a later failure of the same work in place of its own. */
     public ChainStep failedIn(Run other, ParentEnd end) {
-        return new ChainStep(job, uid, needs, end, StepReason.NONE, Optional.of(other), joined, false, unit);
+        return new ChainStep(
+                job,
+                uid,
+                needs,
+                end,
+                StepReason.NONE,
+                Optional.of(other),
+                joined,
+                false,
+                unit,
+                Optional.empty(),
+                Optional.empty());
     }
 
     public ChainStep withFollowersDue(boolean due) {
-        return new ChainStep(job, uid, needs, status, reason, run, joined, due, unit);
+        return new ChainStep(job, uid, needs, status, reason, run, joined, due, unit, earlier, workspace);
+    }
+
+    public ChainStep withEarlier(Optional<ParentEnd> end) {
+        return new ChainStep(job, uid, needs, status, reason, run, joined, followersDue, unit, end, workspace);
+    }
+
+    public ChainStep withWorkspace(String place) {
+        return new ChainStep(
+                job, uid, needs, status, reason, run, joined, followersDue, unit, earlier, Optional.of(place));
     }
 }

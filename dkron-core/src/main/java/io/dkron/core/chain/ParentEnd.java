@@ -1,6 +1,7 @@
 package io.dkron.core.chain;
 
 import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ItemSummary;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Need;
 import io.dkron.core.json.Json;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
  * @param params those values of its chain run that the follower, or a job below that, inherits, and its {@link #variant}
  * @param group of its run, if it is kept for another chain run; 0 if that is not known
  * @param excused it is no success, but leaves nothing undone: a tolerated failure, or a step that was not needed
+ * @param items how they have ended, for a job with {@code for_each}
  */
 public record ParentEnd(
         StepState state,
@@ -32,7 +34,8 @@ public record ParentEnd(
         Optional<Instant> at,
         SortedMap<String, String> params,
         long group,
-        boolean excused) {
+        boolean excused,
+        Optional<ItemSummary> items) {
     /** No parameter can have such a name, so older versions keep the entry and pass it to no job. */
     private static final String VARIANT_OF = "variant of ";
 
@@ -46,7 +49,16 @@ public record ParentEnd(
     }
 
     public ParentEnd(StepState state, List<Integer> exitCodes, SortedMap<String, String> result, Omitted omitted) {
-        this(state, exitCodes, result, omitted, Optional.empty(), Collections.emptySortedMap(), 0, false);
+        this(
+                state,
+                exitCodes,
+                result,
+                omitted,
+                Optional.empty(),
+                Collections.emptySortedMap(),
+                0,
+                false,
+                Optional.empty());
     }
 
     public ParentEnd {
@@ -65,6 +77,12 @@ public record ParentEnd(
 
     /** @param lastAttempts of each node, by its name */
     public static ParentEnd of(StepState state, Collection<Execution> lastAttempts) {
+        Optional<ParentEnd> ofItems = lastAttempts.stream()
+                .findFirst()
+                .flatMap(run -> ItemSummary.of(run).map(items -> ofItems(state, run, items)));
+        if (ofItems.isPresent()) {
+            return ofItems.get();
+        }
         List<Integer> exitCodes = lastAttempts.stream()
                 .flatMap(
                         execution -> execution.termination().exitCode().stream().boxed())
@@ -81,6 +99,14 @@ public record ParentEnd(
                 exitCodes,
                 results.size() == 1 ? results.get(0) : Collections.emptySortedMap(),
                 results.size() > 1 ? Omitted.CONFLICT : Omitted.NO);
+    }
+
+    private static ParentEnd ofItems(StepState state, Execution run, ItemSummary items) {
+        SortedMap<String, String> result = new TreeMap<>(run.result());
+        result.keySet().retainAll(List.of(ItemSummary.RESULTS));
+        Omitted omitted = result.isEmpty() ? Omitted.TOO_LARGE : Omitted.NO;
+        return new ParentEnd(
+                state, List.of(), result, omitted, Optional.empty(), new TreeMap<>(), 0, false, Optional.of(items));
     }
 
     public boolean isResultOmitted() {
@@ -113,12 +139,12 @@ public record ParentEnd(
     }
 
     public ParentEnd asExcused() {
-        return new ParentEnd(state, exitCodes, result, omitted, at, params, group, true);
+        return new ParentEnd(state, exitCodes, result, omitted, at, params, group, true, items);
     }
 
     /** With the result that was too large to keep. */
     public ParentEnd withResult(SortedMap<String, String> values) {
-        return new ParentEnd(state, exitCodes, values, Omitted.NO, at, params, group, excused);
+        return new ParentEnd(state, exitCodes, values, Omitted.NO, at, params, group, excused, items);
     }
 
     /** The state as a follower's run learns it. */
@@ -130,7 +156,15 @@ public record ParentEnd(
         return result.isEmpty() && params.isEmpty()
                 ? this
                 : new ParentEnd(
-                        state, exitCodes, new TreeMap<>(), Omitted.TOO_LARGE, at, new TreeMap<>(), group, excused);
+                        state,
+                        exitCodes,
+                        new TreeMap<>(),
+                        Omitted.TOO_LARGE,
+                        at,
+                        new TreeMap<>(),
+                        group,
+                        excused,
+                        items);
     }
 
     /** Whether it was computed for another value of an inherited parameter. */
@@ -142,7 +176,7 @@ public record ParentEnd(
 
     /** With what another chain run needs to know about its own. */
     public ParentEnd from(Instant instant, SortedMap<String, String> values) {
-        return new ParentEnd(state, exitCodes, result, omitted, Optional.of(instant), values, group, excused);
+        return new ParentEnd(state, exitCodes, result, omitted, Optional.of(instant), values, group, excused, items);
     }
 
     /** Marks it as part of a chain run with other parameters than the defaults. */
@@ -150,7 +184,7 @@ public record ParentEnd(
         SortedMap<String, String> marked = new TreeMap<>(params);
         marked.put(
                 VARIANT_OF + chain.root(), Digests.hex(Json.write(chain.origin().params()), 8));
-        return new ParentEnd(state, exitCodes, result, omitted, at, marked, group, excused);
+        return new ParentEnd(state, exitCodes, result, omitted, at, marked, group, excused, items);
     }
 
     /** A digest of the parameters of its chain run; empty for the defaults, or if an older version stored it. */
@@ -170,11 +204,12 @@ public record ParentEnd(
     ParentEnd summary() {
         SortedMap<String, String> marks = new TreeMap<>(params);
         marks.keySet().removeIf(name -> !name.startsWith(VARIANT_OF));
-        return new ParentEnd(state, exitCodes, Collections.emptySortedMap(), Omitted.NO, at, marks, group, excused);
+        return new ParentEnd(
+                state, exitCodes, Collections.emptySortedMap(), Omitted.NO, at, marks, group, excused, items);
     }
 
     public ParentEnd withGroup(long number) {
-        return new ParentEnd(state, exitCodes, result, omitted, at, params, number, excused);
+        return new ParentEnd(state, exitCodes, result, omitted, at, params, number, excused, items);
     }
 
     /** Whether the other run did the same work and started later, although it has ended first. */

@@ -75,6 +75,9 @@ public record StepReason(String code, List<JobName> parents, String note) {
     /** The job failed, and has {@code allow_failure}. */
     public static final String TOLERATED = "tolerated";
 
+    /** It did not start, since the folder with the files of the steps above it no longer exists. */
+    public static final String WORKSPACE_GONE = "workspace-gone";
+
     public static final String INACTIVE = "inactive";
     public static final String LOST = "lost";
     public static final String DELETED = "deleted";
@@ -142,6 +145,7 @@ public record StepReason(String code, List<JobName> parents, String note) {
             case TOLERATED -> "it failed, which its allow_failure tolerates";
             case INACTIVE -> "it was disabled, or outside starts_at and expires_at";
             case LOST -> "its node was out of reach";
+            case WORKSPACE_GONE -> "its workspace no longer exists; start again from the first step";
             case DELETED -> "the job was deleted";
             case RESULTS_DIFFER ->
                 "the nodes of a parent wrote different results; let only one write it, or all the same";

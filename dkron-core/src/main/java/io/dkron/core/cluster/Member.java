@@ -71,6 +71,12 @@ public record Member(
     /** Holds the node's setting {@code kill-grace} if that is longer than the default; other nodes lack it. */
     public static final String KILL_GRACE_TAG = "dkron_kill_grace";
 
+    /** Has the value {@code true} on a node that knows workspaces and {@code shm_size}. Nodes of 1.0.0 lack it. */
+    public static final String WORKSPACES_TAG = "dkron_workspaces";
+
+    /** Holds the node's setting {@code workspace-volume}; other nodes lack it. */
+    public static final String WORKSPACE_VOLUME_TAG = "dkron_workspace_volume";
+
     public static final Duration DEFAULT_KILL_GRACE = Duration.ofSeconds(5);
 
     /** A member whose executors and heap are not known. */
@@ -113,6 +119,15 @@ public record Member(
         return Optional.ofNullable(tags.get(KILL_GRACE_TAG))
                 .flatMap(GoDuration::parse)
                 .orElse(DEFAULT_KILL_GRACE);
+    }
+
+    /** See {@link #WORKSPACES_TAG}. */
+    public boolean knowsWorkspaces() {
+        return "true".equals(tags.get(WORKSPACES_TAG));
+    }
+
+    public Optional<String> workspaceVolume() {
+        return Optional.ofNullable(tags.get(WORKSPACE_VOLUME_TAG));
     }
 
     /** Whether it has {@code container-socket}. */

@@ -102,6 +102,9 @@ public sealed interface Effect {
         }
     }
 
+    /** Tell the member to delete the workspace with this id. If this is lost, the member deletes it when it has expired. */
+    record DeleteWorkspace(Fence fence, String node, String id) implements Effect {}
+
     /** These results are stored, or will never be needed: the member may forget them. Losing this does no harm. */
     record Acknowledge(String node, List<RunKey> keys) implements Effect {
         public Acknowledge {

@@ -114,6 +114,9 @@ public sealed interface Event {
      */
     record Beat(Instant now) implements Event {}
 
+    /** The day before that of this queued run is done. The engine reads no verdicts, so the leader's server looks (protocol P59). */
+    record PreviousDayDone(Instant now, String queueId) implements Event {}
+
     /** The records of changes with these keys are not kept any longer. */
     record Forget(Instant now, List<String> keys) implements Event {
         public Forget {

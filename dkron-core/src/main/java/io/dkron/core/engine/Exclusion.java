@@ -14,6 +14,8 @@ public enum Exclusion {
     UNSUPPORTED,
     /** It does not run such containers, or runs nothing else. */
     NO_EXECUTOR,
+    /** Its release does not know the job's {@code workspace} or {@code shm_size}, and would ignore it. */
+    TOO_OLD,
     /** It is not in the leader's region. */
     REGION,
     /** An operator has cordoned it, whatever its state. */

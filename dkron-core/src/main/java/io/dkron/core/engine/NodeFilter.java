@@ -80,11 +80,30 @@ public final class NodeFilter {
                 && KubernetesPolicy.of(member).denied(job).isPresent()) {
             return Optional.of(Exclusion.UNSUPPORTED);
         }
+        if (newFeature(job).isPresent() && !member.knowsWorkspaces()) {
+            return Optional.of(Exclusion.TOO_OLD);
+        }
+        if (kubernetes
+                && job.isSet(JobFields.WORKSPACE)
+                && member.workspaceVolume().isEmpty()) {
+            return Optional.of(Exclusion.UNSUPPORTED);
+        }
         int slots = member.slots();
         if (slots > 0 && slots < job.get(JobFields.WEIGHT)) {
             return Optional.of(Exclusion.TOO_SMALL);
         }
         return Optional.empty();
+    }
+
+    /** What the job uses that nodes of 1.0.0 do not know. */
+    private static Optional<String> newFeature(JobDefinition job) {
+        if (job.isSet(JobFields.WORKSPACE)) {
+            return Optional.of("workspace");
+        }
+        return ContainerConfig.isContainerExecutor(job.executor())
+                        && job.executorConfig().containsKey("shm_size")
+                ? Optional.of("shm_size")
+                : Optional.empty();
     }
 
     /** Why nothing starts on the member now. */
@@ -115,7 +134,12 @@ public final class NodeFilter {
                         .filter(any -> member.runsKubernetesJobs())
                         .map(denied -> "does not allow " + denied.message() + " for this job (kubernetes-"
                                 + denied.field() + "s)")
-                        .orElse("cannot run this job");
+                        .orElse(
+                                job.isSet(JobFields.WORKSPACE)
+                                        ? "has no workspace-volume, which pods need for a workspace"
+                                        : "cannot run this job");
+            case TOO_OLD ->
+                "runs a release that is too old for " + newFeature(job).orElse("this job") + "; upgrade it";
             case NO_EXECUTOR -> "has no executor " + job.executor() + ": " + executorSetting(member, job);
             case REGION -> "is in region " + member.tags().get("region") + ", but the leader is in " + region;
             case CORDONED ->

@@ -331,6 +331,12 @@ public final class StoredKinds {
                     Codec.of(turn -> TEXT.write(turn.text()), value -> PartitionTurn.parse(TEXT.read(value))))
             .ifDamaged("two tasks of its partition may run at once"));
 
+    /** By {@link TaskNames#item}. An item has a record from its first start until its step has ended. */
+    public static final StoredKind<Task> ITEMS =
+            register(StoredKind.of("item", "_dkron/items/", LEADER_STATE, TaskJson.TASK)
+                    .ifDamaged("this item may run again")
+                    .readAtTakeover());
+
     public static final StoredKind<WorkFault> QUARANTINE = register(
             StoredKind.of("quarantine", "_dkron/quarantine/", LEADER_STATE, Codec.of(WorkFault::write, WorkFault::read))
                     .namedBy(fault -> fault.owner().key())

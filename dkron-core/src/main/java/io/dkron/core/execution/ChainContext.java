@@ -1,12 +1,14 @@
 package io.dkron.core.execution;
 
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -15,12 +17,26 @@ import java.util.stream.Stream;
  * Where a run stands in its schedule and its chain run. It is fixed when the run is accepted.
  *
  * @param previous the scheduled instant before its own
- * @param parents the state of each direct parent, by name; empty if no parent started the run
+ * @param parents the state of each direct parent by name, and with {@code on_failure} of each failed step; empty if no parent started the run
  * @param deadline when its {@code chain_timeout} passes
+ * @param task the task that its chain run works for
+ * @param workspace it is set when the run starts, since only then is its place known
+ * @param items the list of a step with {@code for_each}, as its parent wrote it
  */
-public record ChainContext(Optional<Instant> previous, SortedMap<String, String> parents, Optional<Instant> deadline) {
-    public static final ChainContext NONE =
-            new ChainContext(Optional.empty(), Collections.emptySortedMap(), Optional.empty());
+public record ChainContext(
+        Optional<Instant> previous,
+        SortedMap<String, String> parents,
+        Optional<Instant> deadline,
+        Optional<TaskInput> task,
+        Optional<Workspace> workspace,
+        Optional<String> items) {
+    public static final ChainContext NONE = new ChainContext(
+            Optional.empty(),
+            Collections.emptySortedMap(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
 
     /** The leader stops a run at its deadline. Its node or worker does so this much later, in case no leader can. */
     private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(10);
@@ -30,15 +46,34 @@ public record ChainContext(Optional<Instant> previous, SortedMap<String, String>
     }
 
     public ChainContext withPrevious(Optional<Instant> value) {
-        return new ChainContext(value, parents, deadline);
+        return new ChainContext(value, parents, deadline, task, workspace, items);
     }
 
     public ChainContext withParents(SortedMap<String, String> value) {
-        return new ChainContext(previous, value, deadline);
+        return new ChainContext(previous, value, deadline, task, workspace, items);
     }
 
     public ChainContext withDeadline(Optional<Instant> value) {
-        return new ChainContext(previous, parents, value);
+        return new ChainContext(previous, parents, value, task, workspace, items);
+    }
+
+    public ChainContext withTask(Optional<TaskInput> value) {
+        return new ChainContext(previous, parents, deadline, value, workspace, items);
+    }
+
+    public ChainContext withWorkspace(Workspace value) {
+        return new ChainContext(previous, parents, deadline, task, Optional.of(value), items);
+    }
+
+    public ChainContext withItems(Optional<String> value) {
+        return new ChainContext(previous, parents, deadline, task, workspace, value);
+    }
+
+    /** The jobs among {@link #parents} whose failure is not tolerated. */
+    public List<String> failedSteps() {
+        return parents.keySet().stream()
+                .filter(job -> parents.get(job).equals("failed"))
+                .toList();
     }
 
     public boolean hasExpired(Instant now) {
@@ -66,9 +101,25 @@ public record ChainContext(Optional<Instant> previous, SortedMap<String, String>
             json.name("parents").map(parents);
         }
         deadline.ifPresent(at -> json.time("deadline", at));
+        task.ifPresent(its -> its.write(json, "chain_task"));
+        workspace.ifPresent(its -> json.name("workspace")
+                .startObject()
+                .text("id", its.id())
+                .text("place", its.place())
+                .bool("new", its.isNew())
+                .endObject());
+        items.ifPresent(list -> json.text("items", list));
     }
 
     static ChainContext read(JsonFields in) {
-        return new ChainContext(in.time("previous"), in.texts("parents"), in.time("deadline"));
+        return new ChainContext(
+                in.time("previous"),
+                in.texts("parents"),
+                in.time("deadline"),
+                TaskInput.read(in, "chain_task"),
+                in.object("workspace")
+                        .map(its -> new Workspace(
+                                Json.text(its, "id"), Json.text(its, "place"), Boolean.TRUE.equals(its.get("new")))),
+                in.raw("items").map(Object::toString));
     }
 }

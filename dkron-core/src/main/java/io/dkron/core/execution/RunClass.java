@@ -15,8 +15,10 @@ public enum RunClass {
     RERUN,
     /** An instant of a backfill, or a follower of one. */
     BACKFILL,
-    /** An attempt of a task. */
-    TASK;
+    /** An attempt of a task, or of an item. */
+    TASK,
+    /** A step of the chain run that a pipeline's task has begun. */
+    TASK_STEP;
 
     public String text() {
         return name().toLowerCase(Locale.ROOT);
@@ -26,7 +28,7 @@ public enum RunClass {
     public boolean countsInTotals(JobDefinition job) {
         return switch (this) {
             case REGULAR, RERUN -> true;
-            case BACKFILL -> false;
+            case BACKFILL, TASK_STEP -> false;
             case TASK -> !job.startsByItself();
         };
     }
@@ -38,7 +40,7 @@ public enum RunClass {
 
     /** Whether its success clears a failure of the job's newest instant, and meets its own instant's {@code done_by}. */
     public boolean repairsHealth() {
-        return this != TASK;
+        return this != TASK && this != TASK_STEP;
     }
 
     /** Whether the counters of executions in the job's metrics include it. */
@@ -48,7 +50,7 @@ public enum RunClass {
 
     /** Whether it has notifications of its own. Failed tasks are reported in digests instead. */
     public boolean isNotified() {
-        return this != TASK;
+        return this != TASK && this != TASK_STEP;
     }
 
     /** Whether {@code notify_on} applies to its success too. A backfill may have thousands. */
@@ -58,7 +60,7 @@ public enum RunClass {
 
     /** Whether {@code chain_timeout} applies. The resume of a repair says itself that it does not. */
     public boolean hasDeadline() {
-        return this == REGULAR || this == RERUN;
+        return this == REGULAR || this == RERUN || this == TASK_STEP;
     }
 
     /** Whether {@code longest} applies. It does to a run of a backfill that can keep the job's other runs waiting. */
@@ -68,7 +70,7 @@ public enum RunClass {
 
     /** Whether it can stand for a scheduled run of its instant. */
     public boolean servesSchedule() {
-        return this != TASK;
+        return this != TASK && this != TASK_STEP;
     }
 
     /** Whether it works for the present. Only such a run makes another one skip, and is expected after its parent. */
@@ -88,7 +90,7 @@ public enum RunClass {
 
     /** Whether it takes only the slots for which no other run waits. */
     public boolean yieldsSlots() {
-        return this == BACKFILL || this == TASK;
+        return this == BACKFILL || this == TASK || this == TASK_STEP;
     }
 
     /**
@@ -101,6 +103,6 @@ public enum RunClass {
 
     /** The class whose retention limits it shares. Thousands of other runs must not evict last night's failure. */
     public RunClass retainedWith() {
-        return this == RERUN ? REGULAR : this;
+        return this == RERUN ? REGULAR : this == TASK_STEP ? TASK : this;
     }
 }

@@ -48,6 +48,11 @@ public record RunDetails(SortedMap<String, String> values) {
     /** The limit that the run started with, if its job's has changed since; {@code 0s} for none. */
     public static final String TIMEOUT = "timeout";
 
+    /** {@link #GONE} if the run did not start because its workspace no longer exists. */
+    public static final String WORKSPACE = "workspace";
+
+    public static final String GONE = "gone";
+
     /** What a run does or waits for before its own work begins. Never stored. */
     public static final String PHASE = "phase";
 
@@ -104,6 +109,15 @@ public record RunDetails(SortedMap<String, String> values) {
 
     public boolean isReleased() {
         return "true".equals(values.get(RELEASED));
+    }
+
+    /** For a run that lacks its workspace. No retry can bring that back. */
+    public RunDetails withWorkspaceGone() {
+        return with(WORKSPACE, GONE).with(RETRY, NEVER);
+    }
+
+    public boolean isWorkspaceGone() {
+        return GONE.equals(values.get(WORKSPACE));
     }
 
     public boolean hasNotBegun() {

@@ -139,7 +139,28 @@ public record RunInput(
         if (backfill.isPresent()) {
             return RunClass.BACKFILL;
         }
-        return task.isPresent() ? RunClass.TASK : rerun ? RunClass.RERUN : RunClass.REGULAR;
+        if (task.isPresent()) {
+            return RunClass.TASK;
+        }
+        return context.task().isPresent() ? RunClass.TASK_STEP : rerun ? RunClass.RERUN : RunClass.REGULAR;
+    }
+
+    /** The item that it is an attempt of. */
+    public Optional<TaskInput> item() {
+        return task.filter(TaskInput::isItem);
+    }
+
+    /** The task whose key and payload it gets: that of its chain run, or else its own. */
+    public Optional<TaskInput> servedTask() {
+        return context.task().or(() -> task);
+    }
+
+    /** Only what decides its {@link #runClass}, and names its task. */
+    public RunInput summary() {
+        RunInput kept = backfill.map(NONE::withBackfill)
+                .orElse(NONE)
+                .withContext(ChainContext.NONE.withTask(context.task().map(TaskInput::withoutPayload)));
+        return task.map(TaskInput::withoutPayload).map(kept::withTask).orElse(kept);
     }
 
     public RunInput withRerun(boolean value) {

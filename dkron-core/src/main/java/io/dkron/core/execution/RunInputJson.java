@@ -36,8 +36,10 @@ public final class RunInputJson {
             "repeats",
             "previous",
             "parents",
-            "deadline");
-    private static final Set<String> TASK_FIELDS = Set.of("key", "sequence", "attempt", "payload");
+            "deadline",
+            "chain_task",
+            "workspace",
+            "items");
 
     private RunInputJson() {}
 
@@ -90,14 +92,7 @@ public final class RunInputJson {
         if (input.rerun()) {
             json.bool("rerun", true);
         }
-        input.task()
-                .ifPresent(task -> json.name("task")
-                        .startObject()
-                        .text("key", task.key())
-                        .number("sequence", task.sequence())
-                        .number("attempt", task.attempt())
-                        .text("payload", task.payload())
-                        .endObject());
+        input.task().ifPresent(task -> task.write(json, "task"));
         input.unit().ifPresent(unit -> unit.write(json));
         UsedRun.write(json, input.used());
         input.context().write(json);
@@ -135,7 +130,7 @@ public final class RunInputJson {
                                 in.integer("repeats", 0, Integer.MAX_VALUE, 0)),
                         zone(in),
                         in.bool("rerun", false),
-                        task(in, problems),
+                        TaskInput.read(in, "task"),
                         WorkUnit.read(in),
                         UsedRun.read(in),
                         ChainContext.read(in)))
@@ -149,16 +144,6 @@ public final class RunInputJson {
             object.keySet().forEach(pool -> pools.put(pool, (int) in.integer(pool, 1, Integer.MAX_VALUE, 1)));
         });
         return pools;
-    }
-
-    private static Optional<TaskInput> task(JsonFields input, Problems problems) {
-        return input.object("task")
-                .map(object -> new JsonFields(object, TASK_FIELDS, FIELD + ".task.", problems))
-                .map(in -> new TaskInput(
-                        in.text("key", ""),
-                        in.integer("sequence", 0, Long.MAX_VALUE, 0),
-                        (int) in.integer("attempt", 1, Integer.MAX_VALUE, 1),
-                        in.text("payload", "")));
     }
 
     /** A server with older time zone data must still read the record. */

@@ -61,7 +61,26 @@ public record RunVariables(
     /** Names the file with a task's payload. The executor sets it, as it does {@value #RESULT}. */
     public static final String PAYLOAD = "DKRON_PAYLOAD";
 
-    private static final List<String> TASK_NAMES = List.of(TASK_KEY, TASK_ID, PAYLOAD);
+    /** Only the runs of items have it. See {@link ItemList#asText}. */
+    public static final String ITEM = "DKRON_ITEM";
+
+    /** The item's position in its list, from 0. */
+    public static final String ITEM_INDEX = "DKRON_ITEM_INDEX";
+
+    /** The jobs above a run that have failed, separated by spaces. Absent if none has. */
+    public static final String FAILED_STEPS = "DKRON_FAILED_STEPS";
+
+    /** Names the folder of the run's {@link Workspace}. The executor sets it, as it does {@value #RESULT}. */
+    public static final String WORKSPACE = "DKRON_WORKSPACE";
+
+    /** Tells the executor {@link Workspace#id}. */
+    public static final String WORKSPACE_ID = "DKRON_WORKSPACE_ID";
+
+    /** Tells the executor {@link Workspace#isNew}, as {@code true} or {@code false}. */
+    public static final String WORKSPACE_NEW = "DKRON_WORKSPACE_NEW";
+
+    private static final List<String> OPTIONAL_NAMES =
+            List.of(TASK_KEY, TASK_ID, PAYLOAD, ITEM, ITEM_INDEX, FAILED_STEPS, WORKSPACE, WORKSPACE_ID, WORKSPACE_NEW);
     private static final List<String> NAMES = List.of(
             SCHEDULED_AT, SCHEDULED_DATE, RUN_ID, ATTEMPT, TRIGGER, RESULT, RETRY, CHAIN_RUN, PREVIOUS_SCHEDULED_AT);
 
@@ -88,16 +107,28 @@ public record RunVariables(
         }
         input.context().previous().ifPresent(previous -> run.put(PREVIOUS_SCHEDULED_AT, Rfc3339.format(previous)));
         input.context().parents().forEach((parent, state) -> run.put(parentVariable(parent), state));
-        input.task().ifPresent(task -> {
-            run.put(TASK_ID, taskId(execution, task));
+        List<String> failed = input.context().failedSteps();
+        if (!failed.isEmpty()) {
+            run.put(FAILED_STEPS, String.join(" ", failed));
+        }
+        input.servedTask().ifPresent(task -> {
+            run.put(TASK_ID, taskId(execution, input.task().orElse(task)));
             run.put(TASK_KEY, task.key());
-            run.put(ATTEMPT, Integer.toString(task.attempt()));
+        });
+        input.task().ifPresent(task -> run.put(ATTEMPT, Integer.toString(task.attempt())));
+        input.item().ifPresent(item -> {
+            run.put(ITEM, ItemList.asText(item.payload()));
+            run.put(ITEM_INDEX, Integer.toString(TaskInput.itemIndex(item.key()).orElseThrow()));
+        });
+        input.context().workspace().ifPresent(workspace -> {
+            run.put(WORKSPACE_ID, workspace.id());
+            run.put(WORKSPACE_NEW, Boolean.toString(workspace.isNew()));
         });
         return new RunVariables(
                 run,
                 params,
                 input.upstream(),
-                input.task().map(TaskInput::payload).orElse(""));
+                input.servedTask().map(TaskInput::payload).orElse(""));
     }
 
     /** A decimal number that all attempts share. Those of a task are in different groups. */
@@ -132,8 +163,16 @@ public record RunVariables(
                 others.subMap(UpstreamPrefix.STATE, UpstreamPrefix.STATE + Character.MAX_VALUE);
         if (size(parents) > characters) {
             parents.clear();
+            others.remove(FAILED_STEPS);
         }
         return new RunVariables(others, params, upstream, payload);
+    }
+
+    /** For a request or message, whose headers cannot hold any text: the item becomes its body. */
+    public RunVariables withItemAsPayload(TaskInput item) {
+        SortedMap<String, String> others = new TreeMap<>(run);
+        others.remove(ITEM);
+        return new RunVariables(others, params, upstream, item.payload());
     }
 
     public RunVariables withPayload(String json) {
@@ -215,7 +254,7 @@ public record RunVariables(
     /** Whether runs get a variable of this name. Such a variable is no setting, and no run inherits it from its node. */
     public static boolean isVariable(String name) {
         return NAMES.contains(name)
-                || TASK_NAMES.contains(name)
+                || OPTIONAL_NAMES.contains(name)
                 || name.startsWith(JobParameter.VARIABLE_PREFIX)
                 || name.startsWith(UpstreamPrefix.STATE)
                 || name.startsWith(UpstreamPrefix.COMMON) && name.indexOf('_', UpstreamPrefix.COMMON.length()) > 0;

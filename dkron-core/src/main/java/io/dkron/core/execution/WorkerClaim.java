@@ -33,9 +33,10 @@ public record WorkerClaim(String worker, String token) {
                         new WorkerClaim(journal.substring(UNCLAIMED.length(), slash), journal.substring(slash + 1)));
     }
 
-    /** False while the execution waits, or is for a worker and unclaimed. */
+    /** Whether a process or method may have begun. Not while the execution waits or is unclaimed, and never for a composite one. */
     public static boolean mayHaveStarted(Execution execution) {
         return execution.state() != ExecutionState.WAITING
+                && !CompositeRun.is(execution)
                 && (!isForWorker(execution) || of(execution).isPresent());
     }
 

@@ -414,6 +414,18 @@ public final class JobDefinition {
                         name.value(), executor(), Optional.ofNullable(metadata().get(PipelineHead.KEY)));
     }
 
+    /** How its tasks or its items may run; empty if it has neither. */
+    public Optional<TaskPolicy> taskPolicy() {
+        return isSet(JobFields.FOR_EACH) && !isSet(JobFields.TASKS)
+                ? Optional.of(TaskPolicy.DEFAULT)
+                : get(JobFields.TASKS);
+    }
+
+    /** Whether callers may add tasks. The tasks of a job with {@code for_each} are its items. */
+    public boolean takesTasks() {
+        return isSet(JobFields.TASKS) && !isSet(JobFields.FOR_EACH);
+    }
+
     /** Whether nodes run it, and not workers or the leader. */
     public boolean runsOnNodes() {
         return WorkerTarget.of(this).isEmpty() && !isHead();

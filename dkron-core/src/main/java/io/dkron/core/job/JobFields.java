@@ -520,6 +520,35 @@ public final class JobFields {
             .advanced()
             .add();
 
+    public static final JobField<Optional<ForEach>> FOR_EACH = field(
+                    "for_each", new ForEachType(), FieldGroup.DEPENDENCIES, "For each item")
+            .help(
+                    "The job runs once for each item of a list in a parent's result. Its field tasks says how many run at once.")
+            .example("{\"job\":\"extract\",\"key\":\"files\"}")
+            .advanced()
+            .add();
+
+    public static final JobField<Boolean> WORKSPACE = field("workspace", flag(), FieldGroup.DEPENDENCIES, "Workspace")
+            .help(
+                    "For a step of a pipeline: it shares a folder with the other steps of its chain run, in DKRON_WORKSPACE.")
+            .example("true")
+            .advanced()
+            .add();
+
+    public static final JobField<Boolean> ON_FAILURE = field(
+                    "on_failure", flag(), FieldGroup.DEPENDENCIES, "After any failure")
+            .help("For a step of a pipeline: once all its parents have ended, it runs if any step above it has failed.")
+            .example("true")
+            .advanced()
+            .add();
+
+    public static final JobField<Boolean> AFTER_PREVIOUS = field(
+                    "after_previous", flag(), FieldGroup.CONCURRENCY, "After the previous day")
+            .help("For a pipeline: a scheduled run waits until the day before it is done.")
+            .example("true")
+            .advanced()
+            .add();
+
     // New fields go above this line.
     private static final List<JobField<?>> ALL = List.copyOf(TABLE);
     private static final List<String> NAMES =

@@ -41,10 +41,11 @@ public final class JobRules {
         pipeline(job, problems);
         PipelineHead.check(job, problems);
         TaskPolicyType.checkJob(job, problems);
+        ForEachType.checkJob(job, problems);
         if (job.executor().equals("shell")) {
             shell(job, problems);
         }
-        WorkerTarget.of(job).ifPresent(target -> target.check(problems));
+        WorkerTarget.declaring(job).ifPresent(target -> target.check(problems));
         HookType.checkParameters(job, problems);
         SecretUse.check(job.executor(), job.executorConfig(), problems);
         ParameterUse.check(job, problems);

@@ -12,10 +12,13 @@ import java.util.regex.Pattern;
  * @param parallel how many at once, in the whole cluster
  * @param rate such as {@code 100/s}; empty for no limit
  * @param limit how many may be scheduled, running or failed
+ * @param remember how long the key of a task that succeeded or was cancelled stays known; empty for a day
  */
-public record TaskPolicy(int parallel, String rate, int limit) {
+public record TaskPolicy(int parallel, String rate, int limit, String remember) {
     /** The defaults of the keys. */
-    public static final TaskPolicy DEFAULT = new TaskPolicy(10, "", 1_000_000);
+    public static final TaskPolicy DEFAULT = new TaskPolicy(10, "", 1_000_000, "");
+
+    public static final Duration MIN_RETENTION = Duration.ofHours(24);
 
     /** The job's record lists its running executions, and has room for so many on every store. */
     static final int MAX_PARALLEL = 500;
@@ -28,5 +31,10 @@ public record TaskPolicy(int parallel, String rate, int limit) {
         return parts.matches()
                 ? GoDuration.parse("1" + parts.group(2)).map(unit -> unit.dividedBy(Long.parseLong(parts.group(1))))
                 : Optional.empty();
+    }
+
+    /** How long a task that succeeded or was cancelled is kept. */
+    public Duration retention() {
+        return GoDuration.parse(remember).orElse(MIN_RETENTION);
     }
 }

@@ -5,6 +5,7 @@ import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.Problems;
+import io.dkron.core.time.GoDuration;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,7 +16,12 @@ final class TaskPolicyType extends FieldType<Optional<TaskPolicy>> {
     private static final ValueSchema SCHEMA = ValueSchema.object(
             new Key("parallel", COUNT, "Tasks at once", "In the whole cluster, up to 500. Empty: 10."),
             new Key("rate", ValueSchema.TEXT, "Starts at most", "Such as 100/s, 30/m or 500/h. Empty: no limit."),
-            new Key("limit", COUNT, "Open tasks at most", "Scheduled, running and failed ones. Empty: 1000000."));
+            new Key("limit", COUNT, "Open tasks at most", "Scheduled, running and failed ones. Empty: 1000000."),
+            new Key(
+                    "remember",
+                    ValueSchema.DURATION,
+                    "Remember keys for",
+                    "After a task has ended, such as 30d. Empty: 24h."));
     private static final List<String> KEYS = SCHEMA.keyNames();
 
     TaskPolicyType() {
@@ -29,9 +35,11 @@ final class TaskPolicyType extends FieldType<Optional<TaskPolicy>> {
             TaskPolicy policy = new TaskPolicy(
                     (int) fields.integer("parallel", 1, TaskPolicy.MAX_PARALLEL, TaskPolicy.DEFAULT.parallel()),
                     fields.text("rate", ""),
-                    (int) fields.integer("limit", 1, Integer.MAX_VALUE, TaskPolicy.DEFAULT.limit()));
+                    (int) fields.integer("limit", 1, Integer.MAX_VALUE, TaskPolicy.DEFAULT.limit()),
+                    GoDuration.daysAsHours(fields.text("remember", "")));
             fields.unknown()
-                    .forEach(key -> in.invalid().add(key, "is unknown; " + name + " has parallel, rate and limit"));
+                    .forEach(key ->
+                            in.invalid().add(key, "is unknown; " + name + " has parallel, rate, limit and remember"));
             return policy;
         });
     }
@@ -42,34 +50,42 @@ final class TaskPolicyType extends FieldType<Optional<TaskPolicy>> {
                 policy.rate().isEmpty() || policy.interval().isPresent(),
                 name + ".rate",
                 "must be 1 to 999999 starts a second, minute or hour, such as 100/s, 30/m or 500/h"));
+        value.ifPresent(policy ->
+                ScalarTypes.checkDuration(name + ".remember", policy.remember(), TaskPolicy.MIN_RETENTION, problems));
     }
 
     /** The rules that involve other fields. */
     static void checkJob(JobDefinition job, Problems problems) {
-        if (job.isSet(JobFields.TASKS)) {
+        if (job.taskPolicy().isPresent()) {
+            String field = job.isSet(JobFields.FOR_EACH) ? "for_each" : "tasks";
             problems.unless(
                             !job.isExclusive(),
-                            "tasks",
+                            field,
                             "is not allowed with overlap, concurrency forbid or @after; set tasks.parallel to 1")
-                    .unless(!job.isSet(JobFields.WAVE), "tasks", "is not allowed with wave: a task runs on one node")
-                    .unless(!job.isSet(JobFields.EPHEMERAL), "tasks", "is not allowed with ephemeral");
+                    .unless(!job.isSet(JobFields.WAVE), field, "is not allowed with wave: a task runs on one node")
+                    .unless(!job.isSet(JobFields.EPHEMERAL), field, "is not allowed with ephemeral");
         }
     }
 
     @Override
     void write(JsonOut json, Optional<TaskPolicy> value, Profile profile) {
         value.ifPresentOrElse(
-                policy -> json.startObject()
-                        .number("parallel", policy.parallel())
-                        .text("rate", policy.rate())
-                        .number("limit", policy.limit())
-                        .endObject(),
+                policy -> {
+                    json.startObject()
+                            .number("parallel", policy.parallel())
+                            .text("rate", policy.rate())
+                            .number("limit", policy.limit());
+                    if (!policy.remember().isEmpty()) {
+                        json.text("remember", policy.remember());
+                    }
+                    json.endObject();
+                },
                 json::nothing);
     }
 
     @Override
     long footprint(Optional<TaskPolicy> value) {
-        return value.map(policy -> Footprint.ENTRY + Footprint.text(policy.rate()))
+        return value.map(policy -> Footprint.ENTRY + Footprint.text(policy.rate()) + Footprint.text(policy.remember()))
                 .orElse(0L);
     }
 }

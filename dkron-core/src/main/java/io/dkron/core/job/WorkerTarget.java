@@ -7,7 +7,20 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** The method of an application that a job runs, in place of a process on a node. */
-public record WorkerTarget(String app, String method) {
+public record WorkerTarget(String app, String method, Demand demand) {
+    /** What a worker needs beyond the method. Each includes those before it. */
+    public enum Demand {
+        NONE,
+        /** Its library knows items, and the tasks of pipelines. */
+        PIPELINES,
+        /** It has a {@code workspace-volume}. */
+        VOLUME
+    }
+
+    public WorkerTarget(String app, String method) {
+        this(app, method, Demand.NONE);
+    }
+
     public static final String EXECUTOR = "worker";
 
     private static final String RETIRED = "retired";
@@ -19,14 +32,26 @@ public record WorkerTarget(String app, String method) {
         if (!job.executor().equals(EXECUTOR)) {
             return Optional.empty();
         }
+        Demand demand = job.isSet(JobFields.WORKSPACE)
+                ? Demand.VOLUME
+                : job.isSet(JobFields.FOR_EACH) ? Demand.PIPELINES : Demand.NONE;
+        return configured(job, demand);
+    }
+
+    /** The declaration that the job stands for. An application also declares the heads of its pipelines, which no worker runs. */
+    public static Optional<WorkerTarget> declaring(JobDefinition job) {
+        return job.executor().equals(EXECUTOR) || job.isHead() ? configured(job, Demand.NONE) : Optional.empty();
+    }
+
+    private static Optional<WorkerTarget> configured(JobDefinition job, Demand demand) {
         String app = job.executorConfig().get("app");
         String method = job.executorConfig().get("method");
-        return app == null || method == null ? Optional.empty() : Optional.of(new WorkerTarget(app, method));
+        return app == null || method == null ? Optional.empty() : Optional.of(new WorkerTarget(app, method, demand));
     }
 
     /** Whether the job's method was removed from its application, so that nothing starts it by itself. */
     public static boolean isRetired(JobDefinition job) {
-        return of(job).isPresent() && "true".equals(job.executorConfig().get(RETIRED));
+        return declaring(job).isPresent() && "true".equals(job.executorConfig().get(RETIRED));
     }
 
     /** The job with or without that mark. */

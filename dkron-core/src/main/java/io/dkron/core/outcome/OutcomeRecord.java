@@ -124,7 +124,11 @@ public record OutcomeRecord(
                 unit,
                 first.group(),
                 ParentEnd.of(state, last),
-                lost ? StepReason.of(StepReason.LOST) : StepReason.NONE,
+                lost
+                        ? StepReason.of(StepReason.LOST)
+                        : decisive.details().isWorkspaceGone()
+                                ? StepReason.of(StepReason.WORKSPACE_GONE)
+                                : StepReason.NONE,
                 input.chain(),
                 Optional.of(run),
                 stamp);

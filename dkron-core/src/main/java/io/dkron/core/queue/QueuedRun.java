@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * @param evenDisabled it was accepted although its job was disabled
  * @param waitingSince from when its limits count. It is inherited too, or a job that is due often would never time out
  * @param awaitsNode it was queued because its nodes or workers were absent, and waits for them only for the job's grace
+ * @param previousDone a reader of the verdicts has found that the day before its own is done
  */
 public record QueuedRun(
         String id,
@@ -38,14 +39,15 @@ public record QueuedRun(
         long position,
         boolean evenDisabled,
         Instant waitingSince,
-        boolean awaitsNode) {
+        boolean awaitsNode,
+        boolean previousDone) {
     /** Waiting for so long is worth one point of priority. */
     public static final Duration AGING_STEP = Duration.ofMinutes(1);
 
     private static final int BYTES = 1_000; // the leader's copy and that for the API, with their indexes
     private static final int ENTRY_BYTES = 300;
     private static final Set<String> FIELDS =
-            Set.of("lane", "queued_at", "position", "even_disabled", "waiting_since", "awaits_node");
+            Set.of("lane", "queued_at", "position", "even_disabled", "waiting_since", "awaits_node", "previous_done");
 
     /** The runs of one job and lane start in the order in which they came. */
     public enum Lane {
@@ -69,7 +71,7 @@ public record QueuedRun(
                 case RERUN -> inTurn || scoped || !run.input().chain().isEmpty() ? RERUN : usual;
                 // A follower that yielded to all, and waited without limit, would hold up the fresh runs of its root.
                 case BACKFILL -> run.trigger() == Trigger.DEPENDENT && scoped ? RERUN : BACKFILL;
-                case TASK -> BACKFILL;
+                case TASK, TASK_STEP -> BACKFILL;
             };
         }
 
@@ -126,7 +128,9 @@ public record QueuedRun(
 
     /** Whether it cannot start while this reason holds. */
     public boolean isHeldBy(WaitReason reason) {
-        return !lane.ignores(reason) && WaitPolicy.inQueue(kind(), reason) != WaitPolicy.Action.PROCEED;
+        return !lane.ignores(reason)
+                && !(previousDone && reason == WaitReason.PREVIOUS_DAY)
+                && WaitPolicy.inQueue(kind(), reason) != WaitPolicy.Action.PROCEED;
     }
 
     /** A backfill only pauses, but its followers in a disabled job are left out. A delivery stays, since few senders repeat one. */
@@ -161,11 +165,21 @@ public record QueuedRun(
                 position,
                 evenDisabled,
                 toNewClock.apply(waitingSince),
-                awaitsNode);
+                awaitsNode,
+                previousDone);
     }
 
     public QueuedRun withAwaitsNode(boolean value) {
-        return new QueuedRun(id, run, lane, queuedAt, position, evenDisabled, waitingSince, value);
+        return new QueuedRun(id, run, lane, queuedAt, position, evenDisabled, waitingSince, value, previousDone);
+    }
+
+    public QueuedRun withPreviousDone() {
+        return new QueuedRun(id, run, lane, queuedAt, position, evenDisabled, waitingSince, awaitsNode, true);
+    }
+
+    /** The instant that must be done before it starts; empty if it waits for none. */
+    public Optional<Instant> awaitedInstant(JobDefinition job) {
+        return run.input().context().previous().filter(any -> !previousDone && WaitRule.followsPreviousDay(job, run));
     }
 
     /** About how many bytes of a leader's heap it takes. */
@@ -175,7 +189,12 @@ public record QueuedRun(
                         * (run.job().value().length()
                                 + run.cause().length()
                                 + run.startedBy().length());
-        bytes += footprint(run.input().params());
+        bytes += footprint(run.input().params())
+                + 4L
+                        * run.input()
+                                .servedTask()
+                                .map(task -> task.payload().length())
+                                .orElse(0);
         for (Map<String, String> result : run.input().upstream().values()) {
             bytes += ENTRY_BYTES + footprint(result);
         }
@@ -203,6 +222,9 @@ public record QueuedRun(
             if (awaitsNode) {
                 json.bool("awaits_node", true);
             }
+            if (previousDone) {
+                json.bool("previous_done", true);
+            }
             json.endObject();
         });
     }
@@ -225,6 +247,14 @@ public record QueuedRun(
         boolean awaitsNode = in.bool("awaits_node", false);
         problems.unless(queuedAt.isPresent(), "queued_at", "is missing").orThrow();
         return new QueuedRun(
-                run.id(), run, lane, queuedAt.orElseThrow(), position, evenDisabled, since.orElseThrow(), awaitsNode);
+                run.id(),
+                run,
+                lane,
+                queuedAt.orElseThrow(),
+                position,
+                evenDisabled,
+                since.orElseThrow(),
+                awaitsNode,
+                in.bool("previous_done", false));
     }
 }

@@ -16,10 +16,14 @@ import java.util.TreeMap;
  */
 public record SupersededRun(Execution execution) {
     public static SupersededRun of(Execution ended) {
-        RunInput input = ended.input().withUpstream(new TreeMap<>());
+        RunInput input = ended.input()
+                .withUpstream(new TreeMap<>())
+                .withContext(ended.input()
+                        .context()
+                        .withTask(ended.input().context().task().map(TaskInput::withoutPayload)));
         return new SupersededRun(ended.with()
                 .input(input.task()
-                        .map(task -> input.withTask(new TaskInput(task.key(), task.sequence(), task.attempt(), "")))
+                        .map(task -> input.withTask(task.withoutPayload()))
                         .orElse(input))
                 .build());
     }

@@ -30,6 +30,9 @@ public final class WaitPolicy {
 
     /** For a run that is submitted now. */
     public static Action onArrival(RunKind kind, WaitReason reason) {
+        if (reason == WaitReason.PREVIOUS_DAY && kind != RunKind.SCHEDULED && kind != RunKind.BACKFILL) {
+            return Action.PROCEED;
+        }
         if (kind == RunKind.TASK && reason == WaitReason.OVERLAP) {
             return Action.PROCEED; // its job has parallel instead
         }
@@ -40,6 +43,7 @@ public final class WaitPolicy {
             case QUARANTINE, INACTIVE -> kind == RunKind.EXECUTION ? Action.PROCEED : Action.DROP;
             case SUSPENSION -> isAutomatic(kind) || kind == RunKind.RERUN ? Action.DROP : Action.PROCEED;
             case OVERLAP -> onOverlap(kind);
+            case PREVIOUS_DAY -> Action.QUEUE;
             case POOL -> kind == RunKind.EXECUTION ? Action.PROCEED : Action.QUEUE;
             case NODE_FULL, WORKERS_BUSY -> kind == RunKind.EXECUTION ? Action.WAIT : Action.QUEUE;
             case NODE_AWAY, CORDON, NO_WORKER -> kind == RunKind.MANUAL ? Action.DROP : Action.GRACE;
@@ -73,7 +77,9 @@ public final class WaitPolicy {
 
     /** For a run that is queued already when the reason arises. A delivery outlasts a suspension: few senders repeat one. */
     public static Action inQueue(RunKind kind, WaitReason reason) {
-        if (kind == RunKind.BACKFILL || (reason == WaitReason.SUSPENSION && kind != RunKind.WEBHOOK)) {
+        if (kind == RunKind.BACKFILL
+                || reason == WaitReason.PREVIOUS_DAY
+                || (reason == WaitReason.SUSPENSION && kind != RunKind.WEBHOOK)) {
             return onArrival(kind, reason);
         }
         return reason == WaitReason.OVERLAP && onOverlap(kind) == Action.PROCEED ? Action.PROCEED : Action.QUEUE;

@@ -7,6 +7,8 @@ public enum WaitReason {
     INACTIVE("disabled", DropReason.INACTIVE),
     SUSPENSION("suspension", DropReason.SUSPENDED),
     OVERLAP("overlap", DropReason.OVERLAP),
+    /** The job has {@code after_previous}, and the day before the run's is not known to be done. */
+    PREVIOUS_DAY("previous-day", DropReason.QUEUE_FULL),
     POOL("pool", DropReason.QUEUE_FULL),
     NODE_FULL("nodes", DropReason.QUEUE_FULL),
     /** No node is available, but one is expected back. */

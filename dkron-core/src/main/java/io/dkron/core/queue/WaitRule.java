@@ -1,6 +1,7 @@
 package io.dkron.core.queue;
 
 import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -48,7 +49,7 @@ public final class WaitRule {
         JobDefinition definition = job.definition();
         Set<WaitReason> reasons = ofJob(view, job, true);
         boolean active = kind == RunKind.TASK
-                ? definition.isActiveAt(now) && definition.isSet(JobFields.TASKS)
+                ? definition.isActiveAt(now) && definition.taskPolicy().isPresent()
                 : !definition.disabled();
         if (!active) {
             reasons.add(WaitReason.INACTIVE);
@@ -63,9 +64,19 @@ public final class WaitRule {
             if ((turn.behindOwnJob() && job.definition().isExclusive()) || overlaps(view, job, run)) {
                 reasons.add(WaitReason.OVERLAP);
             }
+            if (followsPreviousDay(job.definition(), run)) {
+                reasons.add(WaitReason.PREVIOUS_DAY);
+            }
             turn.shortage().ifPresent(reasons::add);
         }
         return reasons;
+    }
+
+    /** Whether the run may start only once the instant before its own is done. A run by hand is a person's way past that. */
+    static boolean followsPreviousDay(JobDefinition job, PendingRun run) {
+        return job.isSet(JobFields.AFTER_PREVIOUS)
+                && (run.trigger() == Trigger.SCHEDULE || run.trigger() == Trigger.BACKFILL)
+                && run.input().context().previous().isPresent();
     }
 
     /** Nothing else is asked about a quarantined job, since that might fail again (protocol P36). */

@@ -90,6 +90,7 @@ public final class BackfillExplainer {
             case SUSPENSION -> "the end of the suspension";
             case OVERLAP -> "an earlier run";
             case POOL -> "room in a pool";
+            case PREVIOUS_DAY -> "the day before its next instant";
             case NODE_FULL -> "room on a node";
             case NODE_AWAY -> "a node";
             case CORDON -> "a node that is not cordoned";

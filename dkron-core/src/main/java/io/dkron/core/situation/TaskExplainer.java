@@ -113,7 +113,7 @@ public final class TaskExplainer {
         return switch (reason) {
             case QUARANTINE, INACTIVE, SUSPENSION -> new Cause("tasks-inactive", inactivity(job), "");
             case NODE_AWAY, CORDON -> ofNodes(job, "no node can take the job");
-            case OVERLAP, POOL, NODE_FULL, NO_WORKER, WORKERS_UNKNOWN, WORKERS_BUSY -> shortage(job);
+            case OVERLAP, PREVIOUS_DAY, POOL, NODE_FULL, NO_WORKER, WORKERS_UNKNOWN, WORKERS_BUSY -> shortage(job);
         };
     }
 

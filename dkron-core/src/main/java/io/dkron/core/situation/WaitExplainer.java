@@ -116,6 +116,10 @@ final class WaitExplainer {
                                         + " has not ended.")
                         .withAdvice("It starts by itself. To start or cancel it now, see: dkron queue list --job "
                                 + MessageText.argument(job.name()));
+            case PREVIOUS_DAY ->
+                new SituationReason(state, "previous-day", head + ": the day before it is not done.")
+                        .withAdvice("It starts once that day is done: dkron chain repair "
+                                + MessageText.argument(job.name()));
             case POOL -> ofPool(head, job, subject);
             case NODE_FULL -> new SituationReason(state, "node-full", nodes + "full.").withAdvice(seeNodes);
             case NODE_AWAY -> new SituationReason(state, "node-away", nodes + "down or stopping.").withAdvice(seeNodes);

@@ -3,8 +3,6 @@ package io.dkron.core.store;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionSummary;
 import io.dkron.core.execution.OutputTail;
-import io.dkron.core.execution.RunInput;
-import io.dkron.core.execution.TaskInput;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import java.lang.System.Logger;
@@ -102,15 +100,10 @@ public final class ExecutionRepository {
 
     /** Parameters, payloads and results can be large, and a job can have thousands of executions. */
     private static Execution withoutValues(Execution execution) {
-        RunInput input =
-                execution.input().backfill().map(RunInput.NONE::withBackfill).orElse(RunInput.NONE);
+
         return execution
                 .with()
-                .input(execution
-                        .input()
-                        .task()
-                        .map(task -> input.withTask(new TaskInput(task.key(), task.sequence(), task.attempt(), "")))
-                        .orElse(input))
+                .input(execution.input().summary())
                 .result(Collections.emptySortedMap())
                 .build();
     }

@@ -1,5 +1,6 @@
 package io.dkron.core.task;
 
+import io.dkron.core.execution.TaskInput;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -136,6 +137,11 @@ public record Task(
 
     public long sequence() {
         return work.sequence();
+    }
+
+    /** Whether it stands for an item of a step. It is then stored with that step, and in no index. */
+    public boolean isItem() {
+        return TaskInput.isItem(key);
     }
 
     /** When its attempt is due, or when it ended. A task that is ordered by a past time has not waited since then. */

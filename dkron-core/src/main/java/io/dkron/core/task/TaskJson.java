@@ -104,7 +104,8 @@ public final class TaskJson {
                 .put("reason", result.termination().reasonText())
                 .put("error", result.error())
                 .put("result", result.values())
-                .put("result_omitted", result.omitted());
+                .put("result_omitted", result.omitted())
+                .put("chain_run", result.chainRun());
         result.termination().exitCode().ifPresent(code -> json.fields.put("exit_code", code));
         return json.fields;
     }
@@ -117,7 +118,8 @@ public final class TaskJson {
                 Termination.parse(in.text("reason"), exitCode),
                 in.text("error"),
                 in.texts("result"),
-                in.flag("result_omitted"));
+                in.flag("result_omitted"),
+                in.text("chain_run"));
     }
 
     static Map<String, Object> json(TaskPayload payload) {

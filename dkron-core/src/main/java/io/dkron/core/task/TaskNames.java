@@ -42,6 +42,15 @@ public record TaskNames(String folder) {
         return folder + (length <= MAX_ESCAPED ? new String(name, 0, length) : "-h" + hash(key));
     }
 
+    /** What the records of the items of this run of a step begin with. */
+    public String items(long group) {
+        return folder + HexFormat.of().toHexDigits(group) + "/";
+    }
+
+    public String item(long group, int index) {
+        return items(group) + HexFormat.of().toHexDigits((short) index);
+    }
+
     public String payload(long sequence) {
         return folder + HexFormat.of().toHexDigits(sequence);
     }

@@ -1,5 +1,6 @@
 package io.dkron.core.task;
 
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.Termination;
@@ -16,9 +17,15 @@ import java.util.TreeMap;
  * @param error the first line of its output, which is the reason, and the end; empty after a success
  * @param values its result
  * @param omitted it had a result that is not kept. Only attempts that failed, or that 1.0.0 has stored, can have that
+ * @param chainRun for a pipeline's task, the id of the chain run that a retry continues; otherwise empty
  */
 public record TaskResult(
-        String execution, Termination termination, String error, SortedMap<String, String> values, boolean omitted) {
+        String execution,
+        Termination termination,
+        String error,
+        SortedMap<String, String> values,
+        boolean omitted,
+        String chainRun) {
     private static final int MAX_ERROR = 1 << 10;
     private static final int MAX_FIRST_LINE = 300;
     private static final String GAP = "\n...\n";
@@ -35,7 +42,8 @@ public record TaskResult(
                 ended.termination(),
                 shortened(output).strip(),
                 ended.result(),
-                ended.processorErrors().stream().anyMatch(ResultValues::isNote));
+                ended.processorErrors().stream().anyMatch(ResultValues::isNote),
+                CompositeRun.is(ended) ? ended.input().chain() : "");
     }
 
     /** The result of an execution, or its fault if it belongs to a task whose record cannot keep it whole. */
@@ -57,9 +65,13 @@ public record TaskResult(
         return first + GAP + new String(output, output.length - end, end, StandardCharsets.UTF_8);
     }
 
+    public TaskResult withoutValues() {
+        return new TaskResult(execution, termination, error, new TreeMap<>(), true, chainRun);
+    }
+
     /** For a task whose execution is not known. */
     public static TaskResult failure(Termination.Reason reason, String error) {
-        return new TaskResult("", Termination.of(reason), error, new TreeMap<>(), false);
+        return new TaskResult("", Termination.of(reason), error, new TreeMap<>(), false, "");
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.dkron.core.task;
 
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,10 +23,5 @@ public enum TaskState {
 
     public boolean ended() {
         return this != SCHEDULED && this != RUNNING;
-    }
-
-    /** How long an ended task and its key are kept. Empty for a failed one, which waits for a decision however long that takes. */
-    public Optional<Duration> retention() {
-        return this == FAILED ? Optional.empty() : Optional.of(Duration.ofHours(24));
     }
 }

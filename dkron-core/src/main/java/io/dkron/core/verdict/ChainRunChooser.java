@@ -225,7 +225,15 @@ final class ChainRunChooser {
         Map<JobName, ChainStep> steps =
                 all.stream().collect(Collectors.toMap(Verdict::job, each -> unreached(each, unit.at())));
         ChainRun.Origin origin = new ChainRun.Origin(
-                Trigger.MANUAL, "", unit.at(), params, Optional.empty(), true, Optional.of(unit), Optional.empty());
+                Trigger.MANUAL,
+                "",
+                unit.at(),
+                params,
+                Optional.empty(),
+                true,
+                Optional.of(unit),
+                Optional.empty(),
+                Optional.empty());
         ChainRun run = ChainRun.opened(newId(root, unit, all), root.name(), origin, source.now());
         return new ChainRunSteps(run.ended(steps.values(), source.now()), steps);
     }

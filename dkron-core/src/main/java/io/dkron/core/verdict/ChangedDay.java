@@ -16,7 +16,8 @@ public record ChangedDay(Verdict first, Cause cause, List<Verdict> start, boolea
     public enum Cause {
         STEP_GONE("a step that it had was renamed or removed"),
         LEFT_OUT("today's conditions would leave out an undone step"),
-        FILES_OVERWRITTEN("its steps share files (overlap_scope), and another chain run has begun since");
+        FILES_OVERWRITTEN("its steps share files (overlap_scope), and another chain run has begun since"),
+        WORKSPACE_GONE("its workspace no longer exists");
 
         private final String description;
 

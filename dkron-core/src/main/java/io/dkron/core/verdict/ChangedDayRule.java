@@ -1,5 +1,6 @@
 package io.dkron.core.verdict;
 
+import io.dkron.core.chain.StepReason;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
@@ -101,6 +102,12 @@ final class ChangedDayRule {
         }
         if (hasOverwrittenFiles(first, undone)) {
             causes.add(ChangedDay.Cause.FILES_OVERWRITTEN);
+            start.add(first);
+        }
+        if (undone.stream()
+                .flatMap(step -> step.run().stream())
+                .anyMatch(run -> run.reason().code().equals(StepReason.WORKSPACE_GONE))) {
+            causes.add(ChangedDay.Cause.WORKSPACE_GONE);
             start.add(first);
         }
         return causes.stream().findFirst().map(cause -> new ChangedDay(first, cause, startable(start), isUnderWay));

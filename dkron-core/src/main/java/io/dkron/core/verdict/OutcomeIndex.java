@@ -361,6 +361,7 @@ final class OutcomeIndex {
                 prefix,
                 any -> source.archive()
                         .chainRuns(prefix)
+                        .filter(chain -> !chain.isForTask())
                         .collect(Collectors.toMap(ChainRun::id, chain -> chain, (open, ended) -> open)));
     }
 

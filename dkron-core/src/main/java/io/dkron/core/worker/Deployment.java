@@ -1,7 +1,6 @@
 package io.dkron.core.worker;
 
 import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.job.WorkerTarget;
 import java.util.Collection;
 import java.util.List;
@@ -29,7 +28,7 @@ public record Deployment(
     /** The methods of those declarations that have {@code tasks}. */
     public static Set<String> taskMethods(Collection<JobDefinition> declarations) {
         return declarations.stream()
-                .filter(job -> job.isSet(JobFields.TASKS))
+                .filter(job -> job.taskPolicy().isPresent())
                 .flatMap(job -> WorkerTarget.of(job).stream())
                 .map(WorkerTarget::method)
                 .collect(Collectors.toUnmodifiableSet());

@@ -4,6 +4,8 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Overlap;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Reads the declarations of an application, and refuses all that would reach beyond it. For one use. */
 final class DeploymentReader {
@@ -31,6 +34,7 @@ final class DeploymentReader {
             timeout retries retry_delay retry_max_delay retry_backoff retry_jitter retry_on on_lost suspend_after notify_on
             expect params join join_period join_newest round_starts_with parent_job needs when allow_failure chain_timeout
             pools keep tasks
+            for_each workspace on_failure after_previous
             """.split("\\s+"));
 
     private static final int DIGEST_BYTES = 16;
@@ -70,7 +74,29 @@ final class DeploymentReader {
         }
         WorkerTarget target = new WorkerTarget(app, method);
         paths.put(target.declaredJob(), path);
-        definition(target, declarable(sent, path), path).ifPresent(job -> jobs.put(job.name(), job));
+        Map<String, Object> stated = new LinkedHashMap<>(sent);
+        Object pipeline = stated.remove("pipeline");
+        Map<String, Object> fields = declarable(stated, path);
+        if (pipeline != null && pipeline != Json.NULL) {
+            joinPipeline(method, pipeline.toString(), fields, path);
+        }
+        definition(target, fields, path).ifPresent(job -> jobs.put(job.name(), job));
+    }
+
+    /** The declaration that has the pipeline's name is its head, with the same default for overlap as in a file. */
+    private void joinPipeline(String method, String pipeline, Map<String, Object> fields, String path) {
+        fields.put("metadata", Map.of(PipelineHead.KEY, app + "-" + pipeline));
+        if (method.equals(pipeline)) {
+            fields.put("executor", PipelineHead.EXECUTOR);
+            if (Stream.of("tasks", "concurrency", "parent_job", "needs").noneMatch(fields::containsKey)) {
+                fields.putIfAbsent("overlap", Overlap.QUEUE.text());
+            }
+        } else {
+            problems.unless(
+                    PipelineHead.isStepName(method, pipeline),
+                    path + "pipeline",
+                    "must be the job's own name, for the head, or what the name of the step begins with, before a -");
+        }
     }
 
     private Map<String, Object> declarable(Map<String, Object> sent, String path) {
@@ -99,7 +125,7 @@ final class DeploymentReader {
 
     private Optional<JobDefinition> definition(WorkerTarget target, Map<String, Object> fields, String path) {
         fields.put("name", target.declaredJob().value());
-        fields.put("executor", WorkerTarget.EXECUTOR);
+        fields.putIfAbsent("executor", WorkerTarget.EXECUTOR);
         fields.put("executor_config", target.config());
         if (!fields.containsKey("parent_job") && !fields.containsKey("needs")) {
             fields.putIfAbsent("schedule", "@manually");

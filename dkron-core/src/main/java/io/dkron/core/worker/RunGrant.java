@@ -3,6 +3,7 @@ package io.dkron.core.worker;
 import io.dkron.core.execution.ChainContext;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.RunVariables;
+import io.dkron.core.execution.TaskInput;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.time.Rfc3339;
 import java.time.Duration;
@@ -53,7 +54,17 @@ public record RunGrant(
         // As text, so that the worker's own JSON library reads it as it was sent.
         execution
                 .input()
-                .task()
+                .item()
+                .ifPresent(item -> grant.put(
+                        "item",
+                        JsonObjects.of(
+                                "index", TaskInput.itemIndex(item.key()).orElseThrow(), "value", item.payload())));
+        context.workspace()
+                .ifPresent(workspace ->
+                        grant.put("workspace", JsonObjects.of("id", workspace.id(), "new", workspace.isNew())));
+        execution
+                .input()
+                .servedTask()
                 .ifPresent(task -> grant.put(
                         "task",
                         JsonObjects.of(

@@ -15,7 +15,12 @@ import java.util.Set;
 public sealed interface WorkerCall {
 
     /** @param tasks whether it hands payloads to its methods; an older worker would run a task without its payload */
-    record Register(Deployment deployment, String host, boolean tasks) implements WorkerCall {}
+    /**
+     * @param pipelines its library knows items, and the tasks of pipelines
+     * @param volume its {@code workspace-volume}; empty if it has none
+     */
+    record Register(Deployment deployment, String host, boolean tasks, boolean pipelines, String volume)
+            implements WorkerCall {}
 
     /** @param slots how many runs the worker takes at a time, including those that it holds */
     record Poll(int slots, Duration maxWait, Set<String> running, Set<String> cancelling) implements WorkerCall {}

@@ -8,6 +8,7 @@ import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Termination.Reason;
+import io.dkron.core.execution.Workspace;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.problem.Problems;
@@ -42,6 +43,8 @@ final class WorkerCallReader {
             "version",
             "host",
             "tasks",
+            "pipelines",
+            "workspace_volume",
             "jobs",
             "slots",
             "wait_ms",
@@ -70,6 +73,7 @@ final class WorkerCallReader {
             "retry",
             "retry_at",
             "begun",
+            "workspace_gone",
             "logs_captured");
     private static final Map<String, ExecutionState> STATES = Map.of(
             "running", ExecutionState.RUNNING,
@@ -114,7 +118,13 @@ final class WorkerCallReader {
         // A worker that forgot the field would otherwise retire all jobs.
         problems.unless(in.has("jobs"), "jobs", "is required; send [] for an application without jobs");
         Deployment deployment = new DeploymentReader(app, problems).read(label("version"), list("jobs", MAX_BATCH));
-        return new WorkerCall.Register(deployment, label("host"), in.bool("tasks", false));
+        String volume = in.text("workspace_volume", "");
+        problems.unless(
+                volume.isEmpty() || Workspace.isValidVolume(volume),
+                "workspace_volume",
+                "must have 1 to 63 of a-z, 0-9, . and -, and start with a letter or digit");
+        return new WorkerCall.Register(
+                deployment, label("host"), in.bool("tasks", false), in.bool("pipelines", false), volume);
     }
 
     private String label(String name) {
@@ -222,12 +232,15 @@ final class WorkerCallReader {
     }
 
     private static Reason reason(JsonFields failure) {
-        return failure.bool("begun", true)
+        return failure.bool("begun", true) && !failure.bool("workspace_gone", false)
                 ? REASONS.getOrDefault(failure.text("reason", ""), Reason.ERROR)
                 : Reason.NOT_STARTED;
     }
 
     private static RunDetails retryHints(JsonFields failure) {
+        if (failure.bool("workspace_gone", false)) {
+            return RunDetails.NONE.withWorkspaceGone();
+        }
         return RunDetails.NONE
                 .with(RunDetails.BEGUN, failure.bool("begun", true) ? "" : "false")
                 .with(RunDetails.RETRY, failure.bool("retry", true) ? "" : RunDetails.NEVER)

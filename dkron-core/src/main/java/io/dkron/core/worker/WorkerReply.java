@@ -33,11 +33,15 @@ public sealed interface WorkerReply extends ResponseBody {
 
     record Offer(String id, String method) {}
 
-    /** @param cancel ids of the runs that the worker must stop */
-    record Offered(List<Offer> offers, List<String> cancel) implements WorkerReply {
+    /**
+     * @param cancel ids of the runs that the worker must stop
+     * @param deleteWorkspaces ids of the workspaces on its volume that are no longer needed
+     */
+    record Offered(List<Offer> offers, List<String> cancel, List<String> deleteWorkspaces) implements WorkerReply {
         public Offered {
             offers = List.copyOf(offers);
             cancel = List.copyOf(cancel);
+            deleteWorkspaces = List.copyOf(deleteWorkspaces);
         }
 
         @Override
@@ -45,7 +49,11 @@ public sealed interface WorkerReply extends ResponseBody {
             List<Map<String, Object>> offered = offers.stream()
                     .map(offer -> JsonObjects.of("id", offer.id(), "method", offer.method()))
                     .toList();
-            return JsonObjects.of("offers", offered, "cancel", cancel);
+            Map<String, Object> json = JsonObjects.of("offers", offered, "cancel", cancel);
+            if (!deleteWorkspaces.isEmpty()) {
+                json.put("delete_workspaces", deleteWorkspaces);
+            }
+            return json;
         }
     }
 

@@ -116,7 +116,7 @@ class StoreRestorerTest {
             add(job);
             backup.put(
                     "_dkron/queue/" + run.id(),
-                    new QueuedRun(run.id(), run, QueuedRun.Lane.IN_TURN, TAKEN, i, false, TAKEN, false).write());
+                    new QueuedRun(run.id(), run, QueuedRun.Lane.IN_TURN, TAKEN, i, false, TAKEN, false, false).write());
         }
 
         assertThat(plan(Long.MAX_VALUE).summary(store, List.of()).dropped())

@@ -87,7 +87,8 @@ public final class EngineSamples {
                 Optional.of("b1"),
                 false,
                 Optional.of(WorkUnit.of(now, ZoneId.of("Asia/Tokyo"), true)),
-                Optional.of(now.minusSeconds(60)));
+                Optional.of(now.minusSeconds(60)),
+                Optional.empty());
         Job job = new Job(Bench.manual("b").parent(new JobName("a")).build(), JobState.created("u2", now));
         ParentEnd end = new ParentEnd(
                 StepState.FAILED, List.of(3), new TreeMap<>(Map.of("ROWS", "\"7\"\n")), ParentEnd.Omitted.NO);

@@ -82,6 +82,7 @@ class EventCoverageTest {
                 new Event.Tick(now),
                 new Event.Beat(now),
                 new Event.Forget(now, List.of()),
+                new Event.PreviousDayDone(now, "unknown"),
                 new Event.MaintainOutcomes(now, 1, Map.of(), List.of(), false),
                 new Event.Committed(now, 99, 1),
                 new Event.CommitLost(now, 99, "why"),

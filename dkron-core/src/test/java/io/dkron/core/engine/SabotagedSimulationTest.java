@@ -165,11 +165,13 @@ class SabotagedSimulationTest {
         return switch (rule) {
             case PARALLEL ->
                 job.with()
-                        .set(JobFields.TASKS, tasks.map(t -> new TaskPolicy(100 + t.parallel(), t.rate(), t.limit())))
+                        .set(
+                                JobFields.TASKS,
+                                tasks.map(t -> new TaskPolicy(100 + t.parallel(), t.rate(), t.limit(), "")))
                         .build();
             case RATE ->
                 job.with()
-                        .set(JobFields.TASKS, tasks.map(t -> new TaskPolicy(t.parallel(), "", t.limit())))
+                        .set(JobFields.TASKS, tasks.map(t -> new TaskPolicy(t.parallel(), "", t.limit(), "")))
                         .build();
             case ON_LOST ->
                 job.with()

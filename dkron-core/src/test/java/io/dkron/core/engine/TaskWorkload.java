@@ -86,7 +86,8 @@ final class TaskWorkload implements Workload {
                 Optional.of(new TaskPolicy(
                         simulation.any(List.of(1, 2, 3, 10)),
                         simulation.any(List.of("", "", "20/s", "2/s", "20/m")),
-                        simulation.oneIn(8) ? 10 : TaskPolicy.DEFAULT.limit())));
+                        simulation.oneIn(8) ? 10 : TaskPolicy.DEFAULT.limit(),
+                        "")));
     }
 
     private static boolean allowsTasks(JobDefinition job) {

@@ -225,7 +225,13 @@ class ExecutionJsonTest {
                                 Optional.empty(),
                                 Optional.of(WorkUnit.of(Instant.EPOCH, ZoneId.of("Asia/Tokyo"), true)),
                                 List.of(new UsedRun(new JobName("a"), UsedRun.Kind.RESULT, 7, 9)),
-                                new ChainContext(time(r), values(r), time(r))))
+                                new ChainContext(
+                                        time(r),
+                                        values(r),
+                                        time(r),
+                                        Optional.of(new TaskInput("order-17", 3, 1, "{}")),
+                                        Optional.of(new Workspace("0a-1", "node:a1", true)),
+                                        Optional.of("[1]"))))
                         .result(values(r))
                         .build();
     }

@@ -86,6 +86,7 @@ class WaitPolicyTableTest {
             case QUARANTINE, INACTIVE -> throw new IllegalArgumentException(reason.text());
             case SUSPENSION -> "its job is suspended, until it is resumed";
             case OVERLAP -> "its job allows no overlap, until the earlier run has ended";
+            case PREVIOUS_DAY -> "the day before is not done, with `after_previous`";
             case POOL -> "a pool is full, until it has slots";
             case NODE_FULL -> "its nodes are full, until one has slots";
             case NODE_AWAY -> "its nodes are down or stopping, until one is back";

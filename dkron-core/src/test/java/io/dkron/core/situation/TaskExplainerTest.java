@@ -26,7 +26,7 @@ class TaskExplainerTest {
 
     private final JobDefinition.Builder definition = JobDefinition.named("remind")
             .schedule("@manually")
-            .set(JobFields.TASKS, Optional.of(new TaskPolicy(2, "30/m", 1000)));
+            .set(JobFields.TASKS, Optional.of(new TaskPolicy(2, "30/m", 1000, "")));
     private TaskTotals totals = TaskTotals.of(job(), Optional.empty());
     private Optional<List<Instant>> dueTimes = Optional.of(List.of(NOW.minusSeconds(180), NOW, NOW.plusSeconds(1)));
     private boolean blocked;

@@ -30,6 +30,14 @@ class WaitExplainerTest {
         String job = "shop-mail";
         String cause = switch (reason) {
             case QUARANTINE, INACTIVE -> throw new AssertionError("the job's own state comes first");
+            case PREVIOUS_DAY -> {
+                bench.save(
+                        job,
+                        NIGHTLY
+                                + ",'executor':'pipeline','executor_config':{},'metadata':{'dkron_pipeline':'shop-mail'},'overlap':'queue','after_previous':true");
+                bench.backfill(job, "2024-02-29", "2024-02-29");
+                yield "the day before it is not done";
+            }
             case POOL -> {
                 queueBehind("vacuum", job, DB);
                 yield "pool db is held by vacuum";

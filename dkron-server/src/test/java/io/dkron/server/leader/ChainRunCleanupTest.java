@@ -35,7 +35,15 @@ class ChainRunCleanupTest {
     /** Stores an ended chain run, and returns its key. */
     private String ended(String root, String uid, long group) {
         ChainRun.Origin origin = new ChainRun.Origin(
-                Trigger.MANUAL, "", NOW, new TreeMap<>(), Optional.empty(), false, Optional.empty(), Optional.empty());
+                Trigger.MANUAL,
+                "",
+                NOW,
+                new TreeMap<>(),
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
         ChainRun run = ChainRun.opened(ChainRunIds.of(uid, group), new JobName(root), origin, NOW)
                 .ended(List.of(), NOW);
         return put(run);
@@ -154,7 +162,15 @@ class ChainRunCleanupTest {
 
     private static ChainRun run(long group, State state, Instant end, Optional<String> backfill) {
         ChainRun.Origin origin = new ChainRun.Origin(
-                Trigger.MANUAL, "", NOW, new TreeMap<>(), backfill, false, Optional.empty(), Optional.empty());
+                Trigger.MANUAL,
+                "",
+                NOW,
+                new TreeMap<>(),
+                backfill,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
         return new ChainRun(
                 ChainRunIds.of("new", group),
                 new JobName("a"),

@@ -87,6 +87,7 @@ final class JobQueue {
         boolean suspended = view.jobs().isSuspended(job);
         Predicate<QueuedRun> free = run -> !(suspended && run.isHeldBy(WaitReason.SUSPENSION))
                 && !run.awaitsEnabling(job.definition())
+                && run.awaitedInstant(job.definition()).isEmpty()
                 && !WaitRule.overlaps(view, job, run.run());
         return older(first(Lane.IN_TURN, free), first(Lane.RERUN, free)).or(() -> first(Lane.BACKFILL, free));
     }

@@ -7,6 +7,7 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.LeaderTask;
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunTicket;
 import io.dkron.core.job.JobFields;
@@ -16,6 +17,7 @@ import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.WaitReason;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -127,8 +129,11 @@ public final class QueueDispatcher implements LeaderTask {
 
     /** A run gets the slots that its job asks for now, and keeps them whatever becomes of the job's definition. */
     static PendingRun withTicket(JobEntry entry, PendingRun run, Optional<Instant> queuedAt) {
+        // The items of a step take the slots. If its own run held some too, they could wait for it for ever.
         RunTicket ticket = new RunTicket(
-                entry.definition().get(JobFields.POOLS),
+                CompositeRun.of(entry.definition(), run.input()).isPresent()
+                        ? Collections.emptySortedMap()
+                        : entry.definition().get(JobFields.POOLS),
                 queuedAt,
                 run.input().ticket().repeats());
         return ticket.equals(run.input().ticket())

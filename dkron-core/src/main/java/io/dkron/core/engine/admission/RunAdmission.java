@@ -240,6 +240,12 @@ public final class RunAdmission {
         queue.find(id).ifPresent(run -> index.drop(run, reason, now));
     }
 
+    /** Lets the queued run with this id start although its job has {@code after_previous}, if it still waits. */
+    public void previousDayDone(String id) {
+        index.refresh();
+        queue.find(id).ifPresent(run -> dispatcher.add(index.entryOf(run), run.withPreviousDone()));
+    }
+
     /** Whether the caller may exceed the limits that {@link #force} would exceed now. */
     public boolean mayForce(Caller caller, JobEntry entry, String id, Map<String, Pool> pools) {
         QueuedRun.Rank rank = queue.find(id).orElseThrow().rank(entry.definition());

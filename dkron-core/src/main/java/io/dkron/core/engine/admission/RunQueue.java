@@ -79,6 +79,7 @@ final class RunQueue {
                 position,
                 entry.definition().disabledOrRetired(),
                 earlier.map(QueuedRun::waitingSince).orElse(now),
+                false,
                 false);
     }
 

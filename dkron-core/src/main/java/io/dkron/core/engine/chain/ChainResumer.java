@@ -14,11 +14,18 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
 import io.dkron.core.job.Need;
+import io.dkron.core.job.PipelineHead;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Opens a chain run again that has ended. The leader has only open ones in memory, so the request brings its records. */
@@ -67,6 +74,19 @@ public final class ChainResumer {
     /** Whether a resume relies on files that a later run of the root may have overwritten. */
     public boolean isOverwritten(ChainRun run) {
         return DuplicateResumeRemover.isOverwritten(run, jobs);
+    }
+
+    /** Whether a resume from this job would need files that the success of the chain run has deleted. */
+    public boolean lacksWorkspace(ChainRunRecords read, JobName from) {
+        Set<JobName> repeated = Lineage.reachable(List.of(from), jobs::childrenOf);
+        Map<Boolean, Set<Optional<JobName>>> heads = read.steps().stream()
+                .filter(step -> step.run().isPresent())
+                .flatMap(step -> jobs.find(step).stream())
+                .filter(entry -> entry.definition().isSet(JobFields.WORKSPACE))
+                .collect(Collectors.partitioningBy(
+                        entry -> repeated.contains(entry.name()),
+                        Collectors.mapping(entry -> PipelineHead.nameOf(entry.definition()), Collectors.toSet())));
+        return read.run().state() == ChainRun.State.SUCCESS && !Collections.disjoint(heads.get(true), heads.get(false));
     }
 
     /** Where a resume starts that names no job; empty if it starts those that did not succeed. */

@@ -29,8 +29,10 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.execution.Workspace;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.PipelineHead;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +65,7 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
     private final LateResultHandler lateResults;
     private final RunLifecycle lifecycle;
     private final BackfillOutlook backfills;
+    private final TaskChainRuns taskChains;
 
     /** As when the held steps were last judged. */
     private List<Backfill> repairing = List.of();
@@ -99,6 +102,7 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
         followers = new FollowerStarter(chains, joins, parents, inputs, admission, writes);
         resumer = new ChainResumer(jobs, writes, chains, joins, outcomes);
         lateResults = new LateResultHandler(jobs, chains);
+        taskChains = new TaskChainRuns(jobs, writes, chains, inputs);
         takeover.chainRuns().forEach(chains::load);
         duplicates = new DuplicateResumeRemover(jobs, chains, admission);
     }
@@ -164,6 +168,7 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
     public Stream<ChainRun> beingRepaired(String rootUid) {
         return chains.ofRoot(rootUid).stream()
                 .filter(chain -> chain.run().resumes() > 0
+                        && !chain.run().isForTask()
                         && chain.run().finishedAt().isEmpty()
                         && !chain.run().resetting()
                         && chain.steps().stream()
@@ -174,6 +179,10 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
     /** Cancels a step of an open chain run that has no run yet. */
     public void cancelStep(String id, ChainStep step) {
         chains.record(chains.find(id).orElseThrow(), step.become(StepState.CANCELLED, StepReason.NONE));
+    }
+
+    public TaskChainRuns taskChains() {
+        return taskChains;
     }
 
     public ChainResumer resumer() {
@@ -187,6 +196,11 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
 
     @Override
     public RunInput starting(JobEntry entry, RemainingWork.Start group) {
+        if (group.input().alone() && !group.input().chain().isEmpty()) { // an item, whose step has started already
+            return group.input();
+        } else if (entry.definition().isHead() && !group.input().runClass().servesSchedule()) {
+            return beginForTask(entry, group);
+        }
         duplicates.review(entry.name());
         Optional<OpenChainRun> own = queuedIn(group.input(), entry.name());
         RunInput input = withWork(entry, group, own);
@@ -195,7 +209,8 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
                 chains.put(own.get(), own.get().run().underWay());
             }
             chains.put(own.get(), own.get().step(entry.name()).orElseThrow().running(group.group(), group.at()));
-            return joins.withNewestResults(own.get(), entry, input);
+            input.context().workspace().ifPresent(workspace -> noteWorkspace(own.get(), entry, workspace));
+            return own.get().run().isForTask() ? input : joins.withNewestResults(own.get(), entry, input);
         }
         if (entry.definition().hasParents() && input.backfill().isEmpty() && !input.rerun()) {
             joins.startedAlone(entry);
@@ -206,6 +221,32 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
         Execution first = group.withInput(input).execution(ANY_NODE);
         OpenChainRun chain = open(ChainRunIds.of(group.uid(), group.group()), entry, first, group.at());
         return input.withChain(chain.id());
+    }
+
+    /** The head's run stays open until the chain run has ended, but its step succeeds at once. A retry brings its chain run. */
+    private RunInput beginForTask(JobEntry head, RemainingWork.Start group) {
+        RunInput input = group.input();
+        if (!input.chain().isEmpty()) {
+            taskChains.reopen(input.chain(), group.at());
+            return input;
+        } else if (!leadsChain(head, input)) {
+            return input;
+        }
+        OpenChainRun chain =
+                open(ChainRunIds.of(group.uid(), group.group()), head, group.execution(ANY_NODE), group.at());
+        chains.record(
+                chain,
+                chain.step(head.name())
+                        .orElseThrow()
+                        .ended(ParentEnd.of(StepState.SUCCESS), StepReason.NONE, group.at()));
+        return input.withChain(chain.id());
+    }
+
+    private void noteWorkspace(OpenChainRun chain, JobEntry step, Workspace workspace) {
+        PipelineHead.nameOf(step.definition())
+                .flatMap(chain::step)
+                .filter(head -> !head.workspace().equals(Optional.of(workspace.place())))
+                .ifPresent(head -> chains.put(chain, head.withWorkspace(workspace.place())));
     }
 
     /** The input with its unit, also if an older leader has queued the run, and with what it has of its parents. */
@@ -244,7 +285,8 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
                 input.backfill(),
                 input.rerun(),
                 input.unit(),
-                input.context().previous());
+                input.context().previous(),
+                input.servedTask());
         OpenChainRun chain = chains.open(ChainRun.opened(id, root.name(), origin, startedAt));
         chains.put(
                 chain,
@@ -283,6 +325,9 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
     }
 
     private void groupEnded(RunOutcome.Started outcome, Instant now) {
+        if (outcome.group().runClass().retriesAsNewRun()) { // neither an item nor a pipeline's task is a step
+            return;
+        }
         Optional<OpenChainRun> waiting =
                 chains.waitingFor(outcome.entry().state().uid(), outcome.group().number());
         Optional<OpenChainRun> own = chains.find(outcome.group().input().chain());
@@ -439,13 +484,14 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
                 followers.recordAdded(chain);
                 followers.recordEdited(chain);
             }
-            lifecycle.chainEnding(chain.steps(), now);
+            lifecycle.chainEnding(chain.run(), chain.steps(), now);
             lifecycle.chainEnded(chains.end(chain, now), chain.steps());
         }
         if (lateResults.isExpected(chain)) {
             chains.settled(chain);
         } else {
             chains.remove(chain);
+            lifecycle.chainClosed(chain.run(), chain.steps(), now);
         }
     }
 
@@ -476,7 +522,8 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
             jobs.find(name).ifPresent(child -> judge(chain, child, false, now));
             writes.endStep();
         }
-        chains.put(chain, ended.withFollowersDue(false));
+        // A follower may have given the step a workspace meanwhile.
+        chains.put(chain, chain.step(ended.job()).orElseThrow().withFollowersDue(false));
     }
 
     /** Steps wait although nothing runs only if jobs were changed meanwhile. Those below this one may still be reached. */

@@ -21,6 +21,8 @@ import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Need;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.queue.DropReason;
 import java.time.Instant;
 import java.util.List;
@@ -43,6 +45,9 @@ record FollowerStarter(
      * @param stalled see {@link ParentLocator#rule}
      */
     void judge(OpenChainRun chain, JobEntry follower, boolean stalled, Instant now) {
+        if (!takesPart(chain, follower)) {
+            return;
+        }
         Optional<ChainStep> known = chain.step(follower.name());
         if (known.filter(step -> step.state() != StepState.WAITING).isPresent()) {
             if (!ParentLocator.tooLateFor(chain, follower).isEmpty()) {
@@ -51,11 +56,25 @@ record FollowerStarter(
             return;
         }
         Map<JobName, ParentEnd> joined = known.map(ChainStep::joined).orElseGet(TreeMap::new);
-        JoinDecision decision = joins.judge(
-                chain, follower, parents.rule(chain, follower.definition().needs(), stalled), joined, now);
+        JoinRule rule = parents.rule(chain, awaited(follower.definition()), stalled);
+        JoinDecision decision = chain.run().isForTask()
+                ? withinChainRun(rule.judge(follower.definition().get(JobFields.JOIN), joined))
+                : joins.judge(chain, follower, rule, joined, now);
         JoinRule.Verdict verdict = decision.verdict();
-        ChainStep step = ChainStep.of(follower.job(), verdict.state(), verdict.reason());
-        if (verdict.state() == StepState.READY) {
+        ChainStep step = ChainStep.of(follower.job(), verdict.state(), verdict.reason())
+                .withEarlier(known.flatMap(ChainStep::earlier));
+        if (verdict.state() == StepState.READY
+                && follower.definition().isSet(JobFields.ON_FAILURE)
+                && failedAbove(chain, follower).isEmpty()) {
+            leaveOut(
+                    chain,
+                    follower,
+                    step.notNeeded(
+                            new StepReason(
+                                    StepReason.CONDITION, follower.definition().parents()),
+                            0),
+                    now);
+        } else if (verdict.state() == StepState.READY) {
             Map<JobName, ParentEnd> independent = new TreeMap<>(verdict.ends());
             ParentLocator.ended(chain, step.needs()).forEach(independent::remove);
             if (!start(chain, follower, step.withJoined(independent), firstRun(chain, follower, now), now)) {
@@ -74,10 +93,52 @@ record FollowerStarter(
         }
     }
 
+    /** A task starts no job outside its pipeline. */
+    private static boolean takesPart(OpenChainRun chain, JobEntry job) {
+        return !chain.run().isForTask()
+                || PipelineHead.isStepOf(job.definition(), chain.run().root());
+    }
+
+    /** A step with {@code on_failure} waits for its parents however they end. */
+    private static List<Need> awaited(JobDefinition job) {
+        return job.isSet(JobFields.ON_FAILURE)
+                ? job.parents().stream()
+                        .map(parent -> new Need(parent, Need.Outcome.ALWAYS))
+                        .toList()
+                : job.needs();
+    }
+
+    /** A task has no day by which the run of an independent parent could belong to it, so such a join is a gap. */
+    private static JoinDecision withinChainRun(JoinRule.Verdict verdict) {
+        return verdict.state() == StepState.DEFERRED
+                ? new JoinDecision(
+                        StepState.SKIPPED,
+                        new StepReason(
+                                StepReason.INDEPENDENT_PARENT, verdict.reason().parents()))
+                : new JoinDecision(verdict);
+    }
+
+    /** For a step with {@code on_failure}: the steps of its pipeline above it whose failure is not tolerated. */
+    private List<JobName> failedAbove(OpenChainRun chain, JobEntry handler) {
+        return PipelineHead.nameOf(handler.definition())
+                .filter(any -> handler.definition().isSet(JobFields.ON_FAILURE))
+                .stream()
+                .flatMap(head -> parents.withAncestors(handler.name()).stream()
+                        .filter(job ->
+                                !job.equals(handler.name()) && PipelineHead.isStepName(job.value(), head.value())))
+                .filter(job -> chain.step(job)
+                        .filter(step -> step.state() == StepState.FAILED
+                                && !step.status().isTolerated())
+                        .isPresent())
+                .toList();
+    }
+
     private void leaveOut(OpenChainRun chain, JobEntry entry, ChainStep step, Instant now) {
         chain.setMayMixConditions(true);
         chains.record(chain, step);
-        new RunWatch(parents.jobs(), writes).doneWithoutRun(entry, chain.run(), now);
+        if (!chain.run().isForTask()) {
+            new RunWatch(parents.jobs(), writes).doneWithoutRun(entry, chain.run(), now);
+        }
     }
 
     /**
@@ -92,7 +153,7 @@ record FollowerStarter(
                 .filter(child -> chain.step(child).isEmpty())
                 .distinct()
                 .flatMap(child -> jobs.find(child).stream())
-                .filter(entry -> !entry.definition().disabledOrRetired())
+                .filter(entry -> !entry.definition().disabledOrRetired() && takesPart(chain, entry))
                 .filter(entry -> parents.rule(chain, entry.definition().needs(), true)
                                 .judge(entry.definition().get(JobFields.JOIN), Map.of())
                                 .state()
@@ -183,7 +244,8 @@ record FollowerStarter(
         Map<JobName, ParentEnd> ends = endsOf(chain, entry, step);
 
         // Written before the run: a large group is stored in parts, and the step and the join belong to the first.
-        chains.record(chain, step.become(StepState.QUEUED, StepReason.NONE));
+        chains.record(
+                chain, step.become(StepState.QUEUED, StepReason.NONE).withEarlier(itemsToContinue(chain, step, ends)));
         RunInput plain = inputs.inputOf(chain, entry); // inherits from the ends that the step has joined
         Optional<StepReason> refusal = whyNot(chain, entry, ends, plain, now);
         if (refusal.filter(why -> why.code().equals(StepReason.WHEN)).isPresent()) {
@@ -200,10 +262,7 @@ record FollowerStarter(
                     entry, run.withInput(plain), DropReason.named(refusal.get().code()), now); // so that it is notified
             return false;
         }
-        WorkUnit unit = chains.unitOf(chain, entry);
-        RunInput input = plain.withUnit(unit)
-                .withUsed(
-                        new UsedRunFinder(parents.jobs()).of(entry, step.needs(), unit, withGroups(chain, ends, step)));
+        RunInput input = chain.run().isForTask() ? plain : withWork(chain, entry, step, ends, plain);
         if (ends.values().stream().anyMatch(end -> end.omitted() == ParentEnd.Omitted.CONFLICT)) {
             admission.drop(entry, run.withInput(input), DropReason.RESULTS_DIFFER, now);
             return false;
@@ -214,8 +273,28 @@ record FollowerStarter(
             admission.drop(entry, run.withInput(input), DropReason.RESULTS_TOO_LARGE, now);
             return false;
         }
-        return !(admission.submit(entry, run.withInput(InputResolver.withParents(input, entry, ends)), now)
+        return !(admission.submit(
+                        entry,
+                        run.withInput(InputResolver.withParents(input, entry, ends, failedAbove(chain, entry))),
+                        now)
                 instanceof AdmissionResult.Skipped);
+    }
+
+    private RunInput withWork(
+            OpenChainRun chain, JobEntry entry, ChainStep step, Map<JobName, ParentEnd> ends, RunInput input) {
+        WorkUnit unit = chains.unitOf(chain, entry);
+        return input.withUnit(unit)
+                .withUsed(
+                        new UsedRunFinder(parents.jobs()).of(entry, step.needs(), unit, withGroups(chain, ends, step)));
+    }
+
+    /** The items that have succeeded stay done, unless a parent has run again since, or a person has asked to repeat the step. */
+    private static Optional<ParentEnd> itemsToContinue(
+            OpenChainRun chain, ChainStep step, Map<JobName, ParentEnd> ends) {
+        return step.itemsToContinue()
+                .filter(any -> !chain.run().resume().from().equals(Optional.of(step.job())))
+                .filter(earlier -> withGroups(chain, ends, step).values().stream()
+                        .allMatch(parent -> parent.group() < earlier.group()));
     }
 
     private static Map<JobName, ParentEnd> endsOf(OpenChainRun chain, JobEntry entry, ChainStep step) {

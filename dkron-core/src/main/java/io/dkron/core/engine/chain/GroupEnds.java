@@ -18,7 +18,8 @@ final class GroupEnds {
     static ParentEnd of(RunOutcome.Started outcome) {
         RunGroup group = outcome.group();
         if (outcome.isCancelled()) {
-            return ParentEnd.of(StepState.CANCELLED);
+            ParentEnd end = ParentEnd.of(StepState.CANCELLED, group.lastAttempts());
+            return end.items().isPresent() ? end : ParentEnd.of(StepState.CANCELLED);
         }
         StepState state = outcome instanceof RunOutcome.Succeeded ? StepState.SUCCESS : StepState.FAILED;
         ParentEnd end = ParentEnd.of(state, group.lastAttempts());
@@ -31,6 +32,9 @@ final class GroupEnds {
         boolean expired = outcome.group().lastAttempts().stream()
                 .anyMatch(run -> ChainTimeoutEnforcer.hasStopped(run)
                         && run.termination().isAnyOf(Termination.Reason.TIMEOUT));
+        if (!outcome.isCancelled() && outcome.last().execution().details().isWorkspaceGone()) {
+            return StepReason.of(StepReason.WORKSPACE_GONE);
+        }
         if (outcome.isCancelled() || !(lost || expired)) {
             return StepReason.NONE;
         }

@@ -4,6 +4,7 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepInstantRule;
+import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.run.ChainTimeoutEnforcer;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -43,6 +44,7 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
                 .withContext(ChainContext.NONE
                         .withPrevious(
                                 at.equals(run.at()) ? run.origin().previous() : instants.instantBefore(entry.job(), at))
+                        .withTask(run.origin().task())
                         .withDeadline(run.timedFrom()
                                 .flatMap(began -> ChainTimeoutEnforcer.deadline(entry.definition(), began))))
                 .withParams(
@@ -137,9 +139,10 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
                 <= sizes.upstream();
     }
 
-    /** Adds the results and states of the job's parents. */
-    static RunInput withParents(RunInput input, JobEntry entry, Map<JobName, ParentEnd> ends) {
+    /** Adds the results and states of the job's parents, and the states of these failed jobs above them. */
+    static RunInput withParents(RunInput input, JobEntry entry, Map<JobName, ParentEnd> ends, List<JobName> failed) {
         SortedMap<String, String> states = new TreeMap<>();
+        failed.forEach(job -> states.put(job.value(), StepState.FAILED.text()));
         for (JobName parent : entry.definition().parents()) {
             states.put(
                     parent.value(), ends.containsKey(parent) ? ends.get(parent).text() : "pending");

@@ -323,7 +323,7 @@ final class JoinCoordinator {
                 .filter(ends -> new BranchRule(job.definition(), ends)
                         .whyNot(input.params())
                         .isEmpty())
-                .map(ends -> InputResolver.withParents(input, job, ends)
+                .map(ends -> InputResolver.withParents(input, job, ends, List.of())
                         .withUsed(new UsedRunFinder(jobs).of(job, input.unit().orElseThrow(), ends)))
                 .orElse(input);
     }

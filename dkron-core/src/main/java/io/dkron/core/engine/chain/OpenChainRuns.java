@@ -70,7 +70,7 @@ final class OpenChainRuns {
     }
 
     private void noteResume(OpenChainRun chain) {
-        if (chain.run().resumes() > 0) {
+        if (chain.run().resumes() > 0 && !chain.run().isForTask()) {
             resumed.add(chain);
         }
     }
@@ -150,7 +150,7 @@ final class OpenChainRuns {
 
     /** Stores the step with its unit, and its outcome if it has ended without a run. */
     void put(OpenChainRun chain, ChainStep given) {
-        Optional<JobEntry> entry = jobs.find(given);
+        Optional<JobEntry> entry = jobs.find(given).filter(any -> !chain.run().isForTask()); // which has no day
         ChainStep step = entry.map(own -> withUnit(chain, own, given)).orElse(given);
         // A job that a resume meets for the first time was added after that work had ended.
         boolean isDecision = step.state().ended()
@@ -245,6 +245,7 @@ final class OpenChainRuns {
         put(chain, ended);
         writes.put(StoredKinds.CHAIN_RUNS, chain.id(), ended);
         chain.step(ended.root())
+                .filter(any -> !ended.isForTask())
                 .flatMap(jobs::find)
                 .ifPresent(root -> outcomes.chainEnded(root, ended, unitOf(chain, root), chain.steps()));
         revised.replace(chain.id(), ended);

@@ -3,12 +3,14 @@ package io.dkron.core.engine.dispatch;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.WorkerClaim;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The runs that agents have to cancel. The request is repeated until the run has ended. */
@@ -18,14 +20,25 @@ public final class Cancellations {
     private final WorkerDispatch workers;
     private final Set<RunKey> wanted = new LinkedHashSet<>();
 
+    private Consumer<Execution> onComposite = execution -> {};
+
     public Cancellations(Fence fence, Writes writes, WorkerDispatch workers) {
         this.fence = fence;
         this.writes = writes;
         this.workers = workers;
     }
 
+    /** The listener gets a {@link CompositeRun} whose parts have to be stopped. It is called in the middle of a step. */
+    public void onComposite(Consumer<Execution> listener) {
+        onComposite = onComposite.andThen(listener);
+    }
+
     /** Ends a running execution. */
     public void cancel(Execution execution) {
+        if (CompositeRun.is(execution)) {
+            onComposite.accept(execution);
+            return;
+        }
         if (WorkerClaim.isForWorker(execution)) {
             workers.cancel(execution);
             return;

@@ -12,6 +12,7 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.Timers;
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination.Reason;
@@ -76,6 +77,9 @@ public final class Delivery {
     public void start(JobEntry entry, Execution execution, Instant now) {
         notifications.started(entry, execution, now);
         jobs.lookAgain(entry);
+        if (CompositeRun.is(execution)) {
+            return;
+        }
         if (WorkerClaim.isForWorker(execution)) {
             workers.offer(entry, execution, now);
             return;

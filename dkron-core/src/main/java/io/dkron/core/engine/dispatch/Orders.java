@@ -10,6 +10,7 @@ import io.dkron.core.job.ByteSize;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.KeepLogs;
 import io.dkron.core.job.KubernetesConfig;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
@@ -47,7 +48,13 @@ final class Orders {
 
     private static RunVariables variables(Execution execution, JobEntry entry, SortedMap<String, String> params) {
         JobDefinition job = entry.definition();
-        RunVariables variables = RunVariables.of(execution, entry.timetable().zone(), params);
+        RunVariables all = RunVariables.of(execution, entry.timetable().zone(), params);
+        RunVariables variables = execution
+                .input()
+                .item()
+                .filter(item -> !PipelineHead.hasFiles(job.executor()))
+                .map(all::withItemAsPayload)
+                .orElse(all);
         if (job.executor().equals("http")) {
             return variables.withParentsUpTo(MAX_PARENT_HEADERS);
         }

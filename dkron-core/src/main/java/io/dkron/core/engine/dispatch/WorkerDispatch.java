@@ -21,4 +21,7 @@ public interface WorkerDispatch extends WorkerCapacity {
     void addOrphan(Execution execution);
 
     void removeOrphan(Execution execution);
+
+    /** Asks a worker with the volume of this place to delete a workspace, if there is one. */
+    void deleteWorkspace(String id, String place);
 }

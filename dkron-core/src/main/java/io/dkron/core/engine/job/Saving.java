@@ -130,7 +130,7 @@ public final class Saving {
                 .or(() -> jobs.refuse(
                         List.of(definition),
                         job -> caller.may(Role.EDIT, job)
-                                || WorkerTarget.of(job)
+                                || WorkerTarget.declaring(job)
                                         .filter(target -> caller.mayWork(target.app()))
                                         .isPresent()));
     }

@@ -14,6 +14,7 @@ import io.dkron.core.engine.backfill.BackfillRegistry;
 import io.dkron.core.engine.backfill.BackfillRunner;
 import io.dkron.core.engine.chain.ChainRunner;
 import io.dkron.core.engine.chain.PeriodRegistry;
+import io.dkron.core.engine.chain.StepCanceller;
 import io.dkron.core.engine.commit.CommitQueue;
 import io.dkron.core.engine.commit.RequestMemory;
 import io.dkron.core.engine.firing.Firing;
@@ -66,6 +67,7 @@ import io.dkron.core.engine.run.RepairRecorder;
 import io.dkron.core.engine.run.Retention;
 import io.dkron.core.engine.run.RunLifecycle;
 import io.dkron.core.engine.run.Runs;
+import io.dkron.core.engine.run.WorkspaceRemover;
 import io.dkron.core.engine.stall.StallMonitor;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -128,6 +130,7 @@ final class LeaderParts {
     final StallMonitor stalls;
     final DayClosing days;
     final HourCloser hours;
+    private final WorkspaceRemover workspaces;
 
     /**
      * @param uids random texts, never the same twice
@@ -193,6 +196,7 @@ final class LeaderParts {
         chains = new ChainRunner(takeover, jobs, commits, sizes, admission, lifecycle, periods, backfills, outcomes);
         jobs.connect(chains);
         heads = new HeadStatusRecorder(jobs, commits, runs);
+        workspaces = new WorkspaceRemover(context, members, commits, applications);
         duplicates = new BackfillInstantRemover(registry, jobs, admission, chains::beingRepaired);
 
         tasks = new TaskCoordinator(
@@ -203,6 +207,7 @@ final class LeaderParts {
                 sizes,
                 runs,
                 new TaskAdmission(runs, queue),
+                new StepCanceller(commits, runs, admission, chains),
                 notifications,
                 records.all(StoredKinds.DISMISSALS),
                 tickets,
@@ -347,6 +352,9 @@ final class LeaderParts {
                         workers,
                         backfills,
                         tasks.listener(),
+                        tasks.itemListener(),
+                        tasks.pipelineListener(),
+                        workspaces,
                         chainTimeouts,
                         chains,
                         misses,
@@ -370,6 +378,7 @@ final class LeaderParts {
                 runs.orphans().load(run, context.electedAt());
             }
         }
+        tasks.load(takeover);
         queue.load(takeover.records(StoredKinds.QUEUED_RUNS).values(), context.electedAt());
         takeover.records(StoredKinds.QUEUED_RUNS).values().forEach(queued -> chainTimeouts.queued(queued.run()));
     }

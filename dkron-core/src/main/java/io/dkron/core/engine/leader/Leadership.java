@@ -152,6 +152,7 @@ final class Leadership {
                 parts.runs.orphans().nodeRemoved(removed.node(), event.now());
             }
             case Event.AgentAhead ahead -> agentAhead(ahead);
+            case Event.PreviousDayDone done -> parts.admission.previousDayDone(done.queueId());
             case Event.Forget forget -> forget(forget.keys());
             case Event.MaintainOutcomes maintain -> parts.outcomeMaintenance.add(maintain);
             case Event.Beat _ -> parts.commits.beat();

@@ -15,6 +15,7 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.engine.worker.WorkerCoordinator;
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunKey;
@@ -75,6 +76,7 @@ final class Recovery {
         Instant now = clock.now();
         takeover.executions().stream()
                 .filter(e -> e.state() == ExecutionState.RUNNING || e.state() == ExecutionState.LOST)
+                .filter(e -> !CompositeRun.is(e))
                 .filter(jobs.quarantine()::holdsSlots)
                 .forEach(runs::occupy);
         if (takeover.inParts()) {
@@ -143,7 +145,9 @@ final class Recovery {
             }
         }
         for (Execution execution : entry.unsettled()) {
-            if (!inherited.contains(execution.key()) || workers.recover(entry, execution, now)) {
+            if (!inherited.contains(execution.key())
+                    || CompositeRun.is(execution)
+                    || workers.recover(entry, execution, now)) {
                 continue;
             }
             if (execution.state() == ExecutionState.WAITING

@@ -9,8 +9,10 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.RunGroup;
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.WorkerClaim;
+import io.dkron.core.execution.Workspace;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.Place;
@@ -28,7 +30,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /**
  * Chooses the nodes of every execution, and knows their load. No other part of the engine matches jobs with members. It
@@ -71,6 +75,9 @@ public final class Placement {
     /** The one node for a task, whatever count the job's tags have; empty if none has room. */
     public Optional<Member> chooseForTask(JobEntry entry, ToIntFunction<String> reserved) {
         JobDefinition job = entry.definition();
+        if (job.isHead()) {
+            return Optional.of(virtual(CompositeRun.STEPS.node(), CompositeRun.JOURNAL));
+        }
         Optional<WorkerTarget> method = WorkerTarget.of(job);
         if (method.isPresent()) {
             return method.filter(target -> workers.takesTasks(target) && !workers.isBusy(target, entry))
@@ -88,7 +95,8 @@ public final class Placement {
         JobDefinition job = entry.definition();
         return WorkerTarget.of(job)
                 .map(method -> workers.hasRoomForTask(method, ahead) && !workers.isBusy(method, entry))
-                .orElseGet(() -> !withRoom(nodesForTasks(job), job, reserved).isEmpty());
+                .orElseGet(() -> job.isHead()
+                        || !withRoom(nodesForTasks(job), job, reserved).isEmpty());
     }
 
     /** Where to keep slots for a waiting task: on the first node that has room, or else on all. */
@@ -338,7 +346,13 @@ public final class Placement {
 
     /** Whether another node may take the execution if its own stays away. */
     public boolean isMovable(JobEntry entry, Execution execution) {
-        return mayMove(entry.definition(), execution.attempt(), isUnbound(execution, true));
+        return mayMove(entry.definition(), execution.attempt(), isUnbound(execution, true))
+                && execution
+                        .input()
+                        .context()
+                        .workspace()
+                        .flatMap(own -> Workspace.nodeOf(own.place()))
+                        .isEmpty();
     }
 
     private boolean isUnbound(Execution execution, boolean awaited) {
@@ -388,8 +402,14 @@ public final class Placement {
                 closed.add(node); // it has its own part of the run, or has seen this run key
             }
         }
-        List<Member> open =
-                available(job).stream().filter(m -> !closed.contains(m.name())).toList();
+        List<Member> open = available(job).stream()
+                .filter(m -> !closed.contains(m.name()))
+                .filter(m -> from.input()
+                        .context()
+                        .workspace()
+                        .map(own -> own.place().equals(Workspace.placeOf(m)))
+                        .orElse(true))
+                .toList();
         List<Member> unused =
                 open.stream().filter(m -> !used.contains(m.name())).toList();
         return unused.isEmpty() ? open : unused;
@@ -455,7 +475,42 @@ public final class Placement {
 
     /** Stands for all workers of an application; which one gets a run is decided by its claim (protocol P34). */
     private static Member application(WorkerTarget method) {
-        String node = WorkerClaim.node(method.app());
-        return new Member(node, node, "", 0, 0, false, new TreeMap<>(), MemberStatus.ALIVE, WorkerClaim.UNCLAIMED);
+        return virtual(WorkerClaim.node(method.app()), WorkerClaim.UNCLAIMED);
+    }
+
+    private static Member virtual(String node, String journal) {
+        return new Member(node, node, "", 0, 0, false, new TreeMap<>(), MemberStatus.ALIVE, journal);
+    }
+
+    /** Where a run of the job could begin a workspace now, with the places of these nodes first. */
+    public List<String> workspacePlaces(JobEntry entry, List<Member> preferred) {
+        return WorkerTarget.of(entry.definition())
+                .map(workers::workspacePlaces)
+                .orElseGet(() -> Stream.concat(preferred.stream(), available(entry.definition()).stream())
+                        .map(Workspace::placeOf)
+                        .distinct()
+                        .toList());
+    }
+
+    /** Whether a later run of the job could use a workspace there. Nodes and workers that are not known yet may have any volume. */
+    public boolean mayUseWorkspace(JobDefinition job, String place) {
+        List<String> places = WorkerTarget.of(job)
+                .map(workers::workspacePlaces)
+                .orElseGet(() -> matching(job).stream()
+                        .filter(member -> member.status() != MemberStatus.LEFT)
+                        .map(Workspace::placeOf)
+                        .toList());
+        return places.isEmpty() ? job.runsOnNodes() || Workspace.nodeOf(place).isEmpty() : places.contains(place);
+    }
+
+    /** An available node that has the workspaces of this place; one of the preferred ones if possible. */
+    public Optional<Member> chooseAt(JobEntry entry, String place, List<Member> preferred) {
+        Predicate<Member> isThere = member -> Workspace.placeOf(member).equals(place);
+        return preferred.stream()
+                .filter(isThere)
+                .findFirst()
+                .or(() -> best(
+                        entry,
+                        available(entry.definition()).stream().filter(isThere).toList()));
     }
 }

@@ -14,6 +14,9 @@ public interface WorkerCapacity {
     /** Whether a worker has the method, and has announced that it takes tasks. */
     boolean takesTasks(WorkerTarget target);
 
+    /** The {@link Workspace#place places} of the volumes of the workers that have the method. */
+    List<String> workspacePlaces(WorkerTarget target);
+
     /** See {@link WaitReason#WORKERS_BUSY}. */
     boolean isBusy(WorkerTarget target, JobEntry entry);
 

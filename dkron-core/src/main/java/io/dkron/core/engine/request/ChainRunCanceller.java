@@ -3,19 +3,16 @@ package io.dkron.core.engine.request;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
 import io.dkron.core.chain.ChainStep;
-import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.chain.ChainRunner;
+import io.dkron.core.engine.chain.StepCanceller;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.job.ChangeLog;
-import io.dkron.core.engine.run.ExecutionCanceller;
 import io.dkron.core.engine.run.Runs;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
-import io.dkron.core.execution.Execution;
-import io.dkron.core.execution.PendingRun;
 import io.dkron.core.history.Change;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +27,7 @@ public record ChainRunCanceller(
     /** Each run has a step of its own. After a crash, the repeated request cancels the rest. */
     private Outcome cancel(Event.CancelChainRun event) {
         List<ChainStep> open = chains.openSteps(event.id()).stream()
-                .filter(step -> step.state().isActive() || step.state() == StepState.READY || step.isHeld())
+                .filter(StepCanceller::isOpen)
                 .filter(step -> jobs.find(step).isPresent())
                 .toList();
         Optional<Outcome> refusal = open.stream()
@@ -46,7 +43,8 @@ public record ChainRunCanceller(
                     new Change.Subject(Change.Subject.RUN, step.job().value()),
                     "cancelled",
                     "chain run " + event.id());
-            cancel(event, jobs.find(step).orElseThrow(), step);
+            new StepCanceller(writes, runs, admission, chains)
+                    .cancel(event.id(), jobs.find(step).orElseThrow(), step, RunRequests.callerOf(event), event.now());
             writes.endStep();
         }
         return new Outcome.Done();
@@ -60,24 +58,5 @@ public record ChainRunCanceller(
         return jobs.quarantine().isFrozen(entry.name())
                 ? Optional.of(new Outcome.Quarantined(entry.name()))
                 : Optional.empty();
-    }
-
-    private void cancel(Event.CancelChainRun event, JobEntry entry, ChainStep step) {
-        if (!step.state().isActive()) {
-            chains.cancelStep(event.id(), step);
-            return;
-        }
-        for (PendingRun queued : admission.queued(entry.name())) {
-            if (queued.input().chain().equals(event.id())) {
-                admission.cancel(queued.id(), event.now());
-            }
-        }
-        ExecutionCanceller canceller = new ExecutionCanceller(writes, runs.results(), runs.cancellations());
-        for (Execution execution : List.copyOf(entry.unsettled())) {
-            if (step.run().filter(run -> run.group() == execution.group()).isPresent()) {
-                canceller.cancel(entry, execution, RunRequests.callerOf(event), event.now());
-                writes.endStep();
-            }
-        }
     }
 }

@@ -58,6 +58,10 @@ public record ChainRunRequests(
     }
 
     private Optional<Outcome> whyUnusable(ChainRunRecords records) {
+        if (records.run().isForTask()) {
+            return Optional.of(new Outcome.NotResumable(
+                    "It belongs to a task. Retry that task (dkron task retry), which continues this chain run."));
+        }
         if (resumer.isOutdated(records.run())) {
             return Optional.of(new Outcome.NotResumable("It is running, or was resumed just now. Wait for its end."));
         }
@@ -124,6 +128,10 @@ public record ChainRunRequests(
         }
         if (entry.get().definition().disabled()) {
             return Optional.of(new Outcome.JobDisabled(from));
+        }
+        if (resumer.lacksWorkspace(event.records(), from)) {
+            return Optional.of(new Outcome.NotResumable("Its workspace was deleted when it succeeded, and " + from
+                    + " or a step below it needs the files. Resume it from its first job."));
         }
         return step.get().isUnreached()
                 ? Optional.of(new Outcome.NotResumable(

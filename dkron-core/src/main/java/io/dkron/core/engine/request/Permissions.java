@@ -154,9 +154,10 @@ public final class Permissions {
 
     /** An editor of some jobs could otherwise run the methods of any application, with parameters of their choice. */
     private boolean mayChooseMethod(Caller caller, JobDefinition wanted) {
-        Optional<WorkerTarget> method = WorkerTarget.of(wanted);
+        Optional<WorkerTarget> method = WorkerTarget.declaring(wanted);
         return method.isEmpty()
-                || method.equals(jobs.find(wanted.name()).flatMap(stored -> WorkerTarget.of(stored.definition())))
+                || method.equals(
+                        jobs.find(wanted.name()).flatMap(stored -> WorkerTarget.declaring(stored.definition())))
                 || caller.grantsToSave(wanted).stream().anyMatch(Grant::unrestricted);
     }
 

@@ -4,6 +4,7 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.RunGroup;
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination;
@@ -76,7 +77,7 @@ public record BlockedWorkRule(LeaderContext context, Members members, Runs runs)
 
     /** Whether the execution has waited for its node or worker for as long as it takes a running one to be lost. */
     private boolean isStranded(JobEntry entry, Execution run, Instant now) {
-        if (WorkerClaim.mayHaveStarted(run) || run.awaitsWave()) {
+        if (WorkerClaim.mayHaveStarted(run) || CompositeRun.is(run) || run.awaitsWave()) {
             return false;
         }
         boolean missing = WorkerClaim.isForWorker(run)

@@ -12,9 +12,11 @@ import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.engine.state.RunNumbers;
 import io.dkron.core.engine.state.SizeLimits;
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.job.JobDefinition;
@@ -43,6 +45,8 @@ public final class GroupStarter {
     private final NotificationPolicy notifications;
     private final Delivery delivery;
     private final Results results;
+    private final WorkspacePlacer workspaces;
+    private final DeferredStarter deferred;
 
     GroupStarter(
             LeaderContext context,
@@ -54,7 +58,11 @@ public final class GroupStarter {
             Retention retention,
             NotificationPolicy notifications,
             Delivery delivery,
-            Results results) {
+            Results results,
+            WorkspacePlacer workspaces,
+            DeferredStarter deferred) {
+        this.workspaces = workspaces;
+        this.deferred = deferred;
         this.context = context;
         this.placement = placement;
         this.slots = slots;
@@ -97,9 +105,11 @@ public final class GroupStarter {
         start(entry, run, List.of(), false, now);
     }
 
-    private long start(JobEntry entry, PendingRun run, List<Member> targets, boolean forced, Instant now) {
+    private long start(JobEntry entry, PendingRun run, List<Member> chosen, boolean forced, Instant now) {
         long number = numbers.next(entry, now);
         RunGroup group = entry.open(number);
+        WorkspacePlacer.Choice choice = workspaces.choose(entry, input(entry, run, number, now), chosen, now);
+        Optional<CompositeRun> composite = CompositeRun.of(entry.definition(), run.input());
         RemainingWork.Start planned = new RemainingWork.Start(
                 entry.name(),
                 entry.state().uid(),
@@ -108,20 +118,27 @@ public final class GroupStarter {
                 run.cause(),
                 run.scheduledAt(),
                 run.startedBy(),
-                input(entry, run, number, now),
+                choice.input(),
                 now,
-                entry.definition().isHead() ? List.of(onLeader()) : plan(entry.definition(), targets, forced));
+                composite
+                        .map(kind -> List.of(new RemainingWork.Start.Target(kind.node(), CompositeRun.JOURNAL)))
+                        .orElseGet(() -> targets(entry.definition(), choice, forced)));
         RemainingWork.Start manifest = results.lifecycle().starting(entry, planned);
         List<Execution> executions = manifest.executions();
-        if (entry.definition().isHead()) {
+        if (entry.definition().isHead() && manifest.input().chain().isEmpty()) {
+            none(entry, group, manifest, Reason.NOT_STARTED, "the pipeline has no steps", RunDetails.NONE);
+        } else if (entry.definition().isHead() && composite.isEmpty()) {
             beginChainRun(entry, group, manifest);
-        } else if (targets.isEmpty()) {
+        } else if (!choice.fault().isEmpty()) {
+            none(entry, group, manifest, Reason.NOT_STARTED, choice.fault(), choice.details());
+        } else if (chosen.isEmpty()) {
             none(
                     entry,
                     group,
                     manifest,
                     Reason.NO_TARGET,
-                    noTarget(entry, run.scheduledAt().or(run.input().ticket()::queuedAt), now));
+                    noTarget(entry, run.scheduledAt().or(run.input().ticket()::queuedAt), now),
+                    RunDetails.NONE);
         } else if (!sizes.runs(
                 entry.live(), executions.stream().map(Execution::id).toList())) {
             none(
@@ -129,14 +146,24 @@ public final class GroupStarter {
                     group,
                     manifest,
                     Reason.NOT_STARTED,
-                    targets.size() + " more executions of job " + entry.name() + " are too many for the store while "
-                            + entry.live().size() + " have not ended");
+                    executions.size() + " more executions of job " + entry.name() + " are too many for the store while "
+                            + entry.live().size() + " have not ended",
+                    RunDetails.NONE);
         } else {
             executions.forEach(entry::add);
             started(entry, group, now);
             record(entry, manifest, executions, now);
         }
         return number;
+    }
+
+    private List<RemainingWork.Start.Target> targets(JobDefinition job, WorkspacePlacer.Choice choice, boolean forced) {
+        if (job.isHead()) {
+            return List.of(onLeader());
+        }
+        return choice.awaitedNode()
+                .map(node -> List.of(new RemainingWork.Start.Target(node, "", 0, true)))
+                .orElseGet(() -> plan(job, choice.nodes(), forced));
     }
 
     private static RunInput input(JobEntry entry, PendingRun run, long number, Instant now) {
@@ -190,6 +217,9 @@ public final class GroupStarter {
             writes.put(execution);
             if (execution.state() == ExecutionState.RUNNING) {
                 delivery.start(entry, execution, now);
+            } else if (execution.journal().isEmpty()
+                    && execution.input().context().workspace().isPresent()) {
+                deferred.schedule(execution); // the node with its workspace is away
             } else if (!execution.awaitsWave()) {
                 slots.enqueue(execution);
             }
@@ -216,22 +246,28 @@ public final class GroupStarter {
     }
 
     /** Records a group that cannot run as one failed execution on this node, with the reason. */
-    private void none(JobEntry entry, RunGroup group, RemainingWork.Start manifest, Reason reason, String message) {
+    private void none(
+            JobEntry entry,
+            RunGroup group,
+            RemainingWork.Start manifest,
+            Reason reason,
+            String message,
+            RunDetails details) {
         Execution none = startOnLeader(entry, group, manifest);
         results.finish(
                 entry,
                 none.ended(ExecutionState.FAILED, none.startedAt(), manifest.at(), Outputs.reason(message))
-                        .because(reason),
+                        .because(reason)
+                        .with()
+                        .details(details)
+                        .build(),
                 false,
                 manifest.at());
     }
 
     private void beginChainRun(JobEntry head, RunGroup group, RemainingWork.Start manifest) {
         String chain = manifest.input().chain();
-        if (chain.isEmpty()) {
-            none(head, group, manifest, Reason.NOT_STARTED, "the pipeline has no steps");
-            return;
-        }
+
         Execution run = startOnLeader(head, group, manifest);
         results.finish(
                 head,

@@ -39,7 +39,7 @@ public final class HeadStatusRecorder implements RunListener, LeaderTask {
     }
 
     static boolean awaitsChainRun(JobEntry entry, RunGroup group) {
-        return entry.definition().isHead() && group.status() == JobStatus.SUCCESS;
+        return entry.definition().isHead() && group.runClass().servesSchedule() && group.status() == JobStatus.SUCCESS;
     }
 
     /** What the job shows for this group. */
@@ -64,6 +64,7 @@ public final class HeadStatusRecorder implements RunListener, LeaderTask {
         Optional<JobName> next = Optional.ofNullable(unchecked.poll());
         next.flatMap(jobs::find)
                 .ifPresent(head -> running(head).stream()
+                        .filter(run -> !head.groups().containsKey(run.group()))
                         .filter(run -> !jobs.chains().isInOpenChainRun(head.name(), run.group()))
                         .forEach(run -> record(head, run, JobStatus.CANCELLED, now)));
         return next.isPresent();
@@ -74,7 +75,10 @@ public final class HeadStatusRecorder implements RunListener, LeaderTask {
 
     /** Each head has a step of its own, and the last one shares that of the chain run's end. */
     @Override
-    public void chainEnding(Collection<ChainStep> steps, Instant now) {
+    public void chainEnding(ChainRun chain, Collection<ChainStep> steps, Instant now) {
+        if (chain.isForTask()) {
+            return; // its head's run stays open, and ends with the result of the steps
+        }
         List<ChainStep> heads = steps.stream()
                 .filter(step -> step.run().isPresent()
                         && jobs.find(step)

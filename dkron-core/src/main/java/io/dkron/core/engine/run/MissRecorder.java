@@ -18,7 +18,8 @@ public record MissRecorder(Jobs jobs, Writes writes, MissedRunReporter misses, I
         implements RunListener {
     @Override
     public void ended(RunOutcome outcome, Instant now) {
-        if (outcome instanceof RunOutcome.NotStarted dropped) {
+        if (outcome instanceof RunOutcome.NotStarted dropped
+                && dropped.run().input().runClass().servesSchedule()) {
             PendingRun run = dropped.run();
             dropped.reason()
                     .missedAs()
@@ -29,7 +30,7 @@ public record MissRecorder(Jobs jobs, Writes writes, MissedRunReporter misses, I
 
     @Override
     public void chainEnded(ChainRun chain, Collection<ChainStep> steps) {
-        if (chain.state() == ChainRun.State.INCOMPLETE) {
+        if (chain.state() == ChainRun.State.INCOMPLETE && !chain.isForTask()) {
             jobs.find(chain.root())
                     .ifPresent(root -> chains.report(
                             root, chain, steps.stream().filter(ChainStep::isGap).toList()));

@@ -4,6 +4,7 @@ import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Unreadable;
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination.Reason;
@@ -26,7 +27,8 @@ public record OnLostRule(LeaderContext context) {
 
     /** Whether the job wants this attempt to run again if it is lost. Disabling a job only delays its tasks and deliveries. */
     public static boolean hasRepeatLeft(JobEntry entry, Execution attempt) {
-        return entry.definition().get(JobFields.ON_LOST) == OnLost.RETRY
+        return !CompositeRun.is(attempt)
+                && entry.definition().get(JobFields.ON_LOST) == OnLost.RETRY
                 && attempt.repeats() < OnLost.MAX_REPEATS
                 && !attempt.cancelAsked()
                 && (attempt.runClass().retriesAsNewRun()

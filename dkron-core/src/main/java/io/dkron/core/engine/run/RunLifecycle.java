@@ -37,12 +37,16 @@ public final class RunLifecycle {
         listeners.forEach(listener -> listener.ended(outcome, now));
     }
 
-    public void chainEnding(Collection<ChainStep> steps, Instant now) {
-        listeners.forEach(listener -> listener.chainEnding(steps, now));
+    public void chainEnding(ChainRun chain, Collection<ChainStep> steps, Instant now) {
+        listeners.forEach(listener -> listener.chainEnding(chain, steps, now));
     }
 
     public void chainEnded(ChainRun chain, Collection<ChainStep> steps) {
         listeners.forEach(listener -> listener.chainEnded(chain, steps));
+    }
+
+    public void chainClosed(ChainRun chain, Collection<ChainStep> steps, Instant now) {
+        listeners.forEach(listener -> listener.chainClosed(chain, steps, now));
     }
 
     public void jobDeleted(JobEntry entry) {

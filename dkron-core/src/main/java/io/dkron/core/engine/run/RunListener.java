@@ -29,10 +29,13 @@ public interface RunListener {
     void ended(RunOutcome outcome, Instant now);
 
     /** Called before the end is stored, so a listener may end steps. After a crash in between, the next leader calls it again. */
-    default void chainEnding(Collection<ChainStep> steps, Instant now) {}
+    default void chainEnding(ChainRun chain, Collection<ChainStep> steps, Instant now) {}
 
     /** Called again after a resume, and when a lost run of it gets its result. */
     default void chainEnded(ChainRun chain, Collection<ChainStep> steps) {}
+
+    /** Called after {@link #chainEnded}, once no lost run can continue the chain run. */
+    default void chainClosed(ChainRun chain, Collection<ChainStep> steps, Instant now) {}
 
     /** The job's open groups end with it. Its queued runs get their outcomes in later steps. */
     default void jobDeleted(JobEntry entry) {}

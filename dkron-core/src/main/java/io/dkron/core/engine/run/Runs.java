@@ -112,7 +112,18 @@ public final class Runs {
                 new OnLostRule(context),
                 superseded);
         groups = new GroupStarter(
-                context, placement, slots, writes, sizes, numbers, retention, notifications, delivery, results);
+                context,
+                placement,
+                slots,
+                writes,
+                sizes,
+                numbers,
+                retention,
+                notifications,
+                delivery,
+                results,
+                new WorkspacePlacer(context, jobs, members, placement),
+                deferred);
         reports = new Reports(
                 context.settings().processFor(),
                 context.settings().outputLimit(),

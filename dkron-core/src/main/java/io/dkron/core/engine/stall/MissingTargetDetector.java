@@ -7,6 +7,7 @@ import io.dkron.core.engine.run.RunOutcome;
 import io.dkron.core.engine.stall.MissingTargetRule.Work;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.task.TaskCoordinator;
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination;
@@ -119,7 +120,9 @@ final class MissingTargetDetector implements RunListener {
                 tasks.hasStartableTask(entry, now)
                         || (MissingTargetRule.takesNoTasks(entry.definition()) && tasks.hasDueTask(entry))
                         || entry.unsettled().stream()
-                                .anyMatch(run -> run.runClass().retriesAsNewRun() && !WorkerClaim.mayHaveStarted(run));
+                                .anyMatch(run -> run.runClass().retriesAsNewRun()
+                                        && !WorkerClaim.mayHaveStarted(run)
+                                        && !CompositeRun.is(run));
             case BOUND_RUN -> rule.boundRuns(entry, now).findAny().isPresent();
             case BACKFILL -> backfills.wantsMore(entry.name());
             case RUNS ->

@@ -8,10 +8,10 @@ import io.dkron.core.engine.run.BlockedWorkRule;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.worker.ApplicationRegistry;
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.queue.LostRunText;
 import java.time.Instant;
@@ -47,7 +47,7 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
 
     /** Whether a deployment has taken away what would run the job's tasks. Whoever adds them may not know. */
     static boolean takesNoTasks(JobDefinition job) {
-        return WorkerTarget.isRetired(job) || !job.isSet(JobFields.TASKS);
+        return WorkerTarget.isRetired(job) || job.taskPolicy().isEmpty();
     }
 
     /** Those kinds of work that the job may have no node or worker for. */
@@ -81,6 +81,7 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
     /** Whether it should have started. The margin lets {@code run_lost} come first if it blocks other work. */
     static boolean isDue(Execution run, Instant now) {
         return !WorkerClaim.mayHaveStarted(run)
+                && !CompositeRun.is(run)
                 && !run.awaitsWave()
                 && now.isAfter(run.notBefore().orElse(run.startedAt()).plus(BlockedWorkRule.MARGIN.multipliedBy(2)));
     }
@@ -133,6 +134,15 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
 
     private String ofWorkers(WorkerTarget method) {
         String none = "no worker of " + method.app();
+        if (applications.absence(method).isPresent()
+                && applications
+                        .absence(new WorkerTarget(method.app(), method.method()))
+                        .isEmpty()) {
+            return none
+                    + (method.demand() == WorkerTarget.Demand.VOLUME
+                            ? " has a workspace-volume. Set one, and upgrade its library if that is too old."
+                            : " is new enough for items. Upgrade its library.");
+        }
         if (applications.absence(method).isPresent()) {
             return none + " has its method. Start the application.";
         }

@@ -76,7 +76,8 @@ public final class SizeLimits {
     private static int bytes(RunInput input) {
         return input.params().isEmpty()
                         && input.upstream().isEmpty()
-                        && input.task().isEmpty()
+                        && input.servedTask().isEmpty()
+                        && input.context().items().isEmpty()
                         && input.used().size() < 2
                         && input.context().parents().size() < 2
                 ? 0
@@ -97,6 +98,11 @@ public final class SizeLimits {
     /** Most bytes that the results of a run's parents may take together, as JSON. They become its environment. */
     public int upstream() {
         return Math.min(MOST_UPSTREAM, record / 4);
+    }
+
+    /** Most bytes of the gathered results of a step's items, as a JSON text. Linux allows 128 KiB for one variable. */
+    public int itemResults() {
+        return Math.min(upstream() - (1 << 10), 120 << 10);
     }
 
     /** Most bytes of a task's payload. Its execution holds it as a JSON text, which can double it, beside the parameters. */

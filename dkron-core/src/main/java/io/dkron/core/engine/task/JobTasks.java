@@ -6,14 +6,25 @@ import io.dkron.core.task.TaskNames;
 import io.dkron.core.task.TaskTotals;
 import io.dkron.core.task.TaskVolume;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** What the leader always has in memory of one job's tasks. Only {@link TaskLedger} changes the stored parts. */
 final class JobTasks {
     final TaskNames names;
     final Map<String, Task> running = new HashMap<>(); // by key
     final TaskPrefetcher.Cursor prefetch = new TaskPrefetcher.Cursor();
+    /** Its runs with {@code for_each} that have not ended, by their groups. */
+    final Map<Long, ItemStep> steps = new TreeMap<>();
+
+    /** The items that wait for a retry, and of each of those runs the next one that has never started. */
+    final NavigableSet<Task> waitingItems = new TreeSet<>(
+            Comparator.comparing(Task::time).thenComparingLong(Task::sequence).thenComparingInt(ItemStep::indexOf));
+
     TaskTotals totals;
 
     /** Room under the limits that requests in progress count on. */

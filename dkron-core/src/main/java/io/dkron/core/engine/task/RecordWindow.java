@@ -222,6 +222,11 @@ final class RecordWindow {
         forget(kind.prefix(keys) + prefix);
     }
 
+    /** Drops the copy of a record that other parts of the engine write. */
+    void forgetRecord(StoredKind<?> kind, String name) {
+        Optional.ofNullable(records.remove(kind.key(keys, name))).ifPresent(value -> recordBytes -= size(value));
+    }
+
     private void forget(String prefix) {
         Optional.ofNullable(heads.remove(prefix)).ifPresent(head -> headBytes -= head.bytes());
     }

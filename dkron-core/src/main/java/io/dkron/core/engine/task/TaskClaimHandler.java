@@ -4,7 +4,6 @@ import io.dkron.core.engine.dispatch.TaskGate;
 import io.dkron.core.engine.run.ExecutionCanceller;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.execution.Execution;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.TaskPolicy;
 import io.dkron.core.task.Task;
@@ -74,7 +73,7 @@ record TaskClaimHandler(TaskLedger ledger, TaskDispatcher dispatcher, ExecutionC
 
     /** The starts were spread by the rate, but workers that come back could claim many of them at once. */
     private boolean takeTurnAtRate(JobTasks tasks, JobEntry entry, Instant now) {
-        Optional<Duration> interval = entry.definition().get(JobFields.TASKS).flatMap(TaskPolicy::interval);
+        Optional<Duration> interval = entry.definition().taskPolicy().flatMap(TaskPolicy::interval);
         if (interval.isEmpty()) {
             return true;
         }

@@ -4,6 +4,7 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.admission.TaskAdmission;
+import io.dkron.core.engine.chain.StepCanceller;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.TaskGate;
 import io.dkron.core.engine.notice.NotificationPolicy;
@@ -49,6 +50,8 @@ public final class TaskCoordinator implements LeaderTask {
     private final TaskRequestHandler requests;
     private final TaskAdmission admission;
     private final TaskGate gate;
+    private final ItemRunner items;
+    private final PipelineTaskRunner pipelines;
 
     public TaskCoordinator(
             LeaderContext context,
@@ -58,6 +61,7 @@ public final class TaskCoordinator implements LeaderTask {
             SizeLimits sizes,
             Runs runs,
             TaskAdmission admission,
+            StepCanceller steps,
             NotificationPolicy notifications,
             Map<String, UndoneWorkDismissal> dismissals,
             LongSupplier tickets,
@@ -71,7 +75,9 @@ public final class TaskCoordinator implements LeaderTask {
                 Math.min(context.settings().jobsHeap() / WINDOW_SHARE, 32 << 20));
         ledger = new TaskLedger(takeover, jobs, writes, window);
         TaskReporter reporter = new TaskReporter(jobs, writes, ledger, notifications);
-        dispatcher = new TaskDispatcher(jobs, ledger, window, admission, reporter, uids);
+        pipelines = new PipelineTaskRunner(jobs, writes, window, runs, steps);
+        dispatcher = new TaskDispatcher(jobs, ledger, window, admission, reporter, pipelines, uids);
+        items = new ItemRunner(jobs, writes, sizes, ledger, runs, dispatcher.agenda);
         this.admission = admission;
         ExecutionCanceller canceller = new ExecutionCanceller(writes, runs.results(), runs.cancellations());
         gate = new TaskClaimHandler(ledger, dispatcher, canceller);
@@ -92,6 +98,10 @@ public final class TaskCoordinator implements LeaderTask {
                 sizes.taskPayload(),
                 context.settings().taskLimit());
         ledger.onChange(this::changed);
+        ledger.onItemChange(items::change);
+        runs.cancellations().onComposite(items::cancelled);
+        runs.cancellations().onComposite(pipelines::review);
+        admission.onJobChange(items::jobChanged);
         admission.onJobChange(dispatcher.agenda::jobChanged);
         admission.onJobChange(sweeper.agenda::jobChanged);
         admission.onRoom(dispatcher::nodesChanged);
@@ -109,6 +119,20 @@ public final class TaskCoordinator implements LeaderTask {
         return results;
     }
 
+    public RunListener itemListener() {
+        return items;
+    }
+
+    public RunListener pipelineListener() {
+        return pipelines;
+    }
+
+    /** Call it once jobs and executions are in memory, before any decision. */
+    public void load(Takeover takeover) {
+        items.load(takeover);
+        takeover.executions().forEach(pipelines::review);
+    }
+
     public Set<JobName> jobsWithDueTasks() {
         return Collections.unmodifiableSet(dispatcher.withDueTasks);
     }
@@ -121,7 +145,7 @@ public final class TaskCoordinator implements LeaderTask {
     public boolean hasDueTask(JobEntry entry) {
         return dispatcher.withDueTasks.contains(entry.name())
                 && ledger.find(entry)
-                        .filter(tasks -> tasks.totals.count(TaskState.SCHEDULED) > 0)
+                        .filter(tasks -> tasks.totals.count(TaskState.SCHEDULED) > 0 || !tasks.waitingItems.isEmpty())
                         .isPresent();
     }
 
@@ -131,6 +155,9 @@ public final class TaskCoordinator implements LeaderTask {
 
     /** Holds the tasks that may have run although the store does not say so (protocol P43). Call it after the runs are recovered. */
     public void recover(boolean afterRollback, Instant now) {
+        if (afterRollback) {
+            items.cancelAll(now);
+        }
         for (JobTasks tasks : List.copyOf(ledger.all())) {
             if (afterRollback || ledger.isNewlyRestored(tasks)) {
                 ledger.put(tasks, tasks.totals.inNextEpoch(ledger.restored()));
@@ -189,8 +216,12 @@ public final class TaskCoordinator implements LeaderTask {
     /** An older client saves a job without the fields that it does not know. */
     public Optional<Outcome> refuseSave(JobDefinition wanted) {
         return jobs.find(wanted.name())
-                .filter(stored -> stored.definition().isSet(JobFields.TASKS) && !wanted.isSet(JobFields.TASKS))
-                .flatMap(entry -> refuse(entry, "Keep its field tasks, or cancel them first."));
+                .filter(stored -> stored.definition().takesTasks() && !wanted.takesTasks())
+                .flatMap(entry -> refuse(
+                        entry,
+                        wanted.isSet(JobFields.FOR_EACH)
+                                ? "Cancel them before you give it for_each."
+                                : "Keep its field tasks, or cancel them first."));
     }
 
     public Optional<Outcome> refuseDeletion(List<JobEntry> deleted) {
@@ -212,7 +243,10 @@ public final class TaskCoordinator implements LeaderTask {
     @Override
     public boolean advance(Instant now) {
         admission.wakeReady(now);
-        if (!writes.busy() && (dispatcher.agenda.advance(now) || sweeper.agenda.advance(now))) {
+        if (items.advance(now)
+                || pipelines.advance(now)
+                || (!writes.busy()
+                        && (dispatcher.agenda.advance(now) || items.sweep() || sweeper.agenda.advance(now)))) {
             return true;
         }
         window.evict();

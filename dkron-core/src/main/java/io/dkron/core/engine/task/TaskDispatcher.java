@@ -47,6 +47,7 @@ final class TaskDispatcher {
     private final TaskReporter reporter;
     private final Supplier<String> uids;
     private final PartitionScheduler partitions;
+    private final PipelineTaskRunner pipelines;
     private final Set<JobTasks> withoutNodes = new LinkedHashSet<>();
     final TaskAgenda agenda;
 
@@ -59,7 +60,9 @@ final class TaskDispatcher {
             RecordWindow window,
             TaskAdmission admission,
             TaskReporter reporter,
+            PipelineTaskRunner pipelines,
             Supplier<String> uids) {
+        this.pipelines = pipelines;
         this.jobs = jobs;
         this.ledger = ledger;
         this.window = window;
@@ -92,6 +95,10 @@ final class TaskDispatcher {
             return;
         }
         reporter.report(tasks, entry, now).ifPresent(next -> agenda.by(tasks, next));
+        if (entry.definition().isSet(JobFields.FOR_EACH)) {
+            lookAtItems(tasks, entry, now);
+            return;
+        }
         String due = tasks.names.due(tasks.totals.epoch());
         if (!agenda.has(tasks, prefetcher.index(tasks, entry))) {
             return;
@@ -108,6 +115,22 @@ final class TaskDispatcher {
             handOn(tasks, entry, first.get().name(), first.get().value().get(), now);
         } else {
             dispatch(tasks, entry, first.get().name(), first.get().value().get(), now);
+        }
+    }
+
+    private void lookAtItems(JobTasks tasks, JobEntry entry, Instant now) {
+        withDueTasks.remove(entry.name());
+        if (tasks.totals.open() > 0) {
+            agenda.afterJobChange(tasks); // its own tasks wait until it no longer has for_each
+        }
+        if (tasks.waitingItems.isEmpty()) {
+            return;
+        }
+        Task first = tasks.waitingItems.first();
+        if (first.time().isAfter(now)) {
+            agenda.by(tasks, first.time());
+        } else if (mayStart(tasks, entry, now)) {
+            startAtRate(tasks, entry, first, now);
         }
     }
 
@@ -147,6 +170,14 @@ final class TaskDispatcher {
             }
             return;
         }
+        if (mayStart(tasks, entry, now)
+                && has(tasks, entry, TaskPrefetcher.withTurn(window.query(), tasks, first), now)) {
+            parkOrStart(tasks, entry, name, first, now);
+        }
+    }
+
+    /** For a job whose first task is due. If not, the job is looked at again once that may have changed. */
+    private boolean mayStart(JobTasks tasks, JobEntry entry, Instant now) {
         withDueTasks.add(entry.name());
         Set<WaitReason> reasons = admission.reasons(entry, now);
         if (isStopped(tasks, reasons) || tasks.running.size() >= policy(entry).parallel()) {
@@ -156,9 +187,10 @@ final class TaskDispatcher {
         } else if (!reasons.isEmpty()) {
             withoutNodes.add(tasks);
             agenda.afterJobChange(tasks);
-        } else if (has(tasks, entry, TaskPrefetcher.withTurn(window.query(), tasks, first), now)) {
-            parkOrStart(tasks, entry, name, first, now);
+        } else {
+            return true;
         }
+        return false;
     }
 
     /** Whether no task of the job may start now, whatever slots there are. */
@@ -175,7 +207,7 @@ final class TaskDispatcher {
     }
 
     private static TaskPolicy policy(JobEntry entry) {
-        return entry.definition().get(JobFields.TASKS).orElseThrow();
+        return entry.definition().taskPolicy().orElseThrow();
     }
 
     private void parkOrStart(JobTasks tasks, JobEntry entry, String name, TaskIndexEntry first, Instant now) {
@@ -211,11 +243,19 @@ final class TaskDispatcher {
                 ? window.get(StoredKinds.TASK_PAYLOADS, tasks.names.payload(task.sequence()))
                 : Optional.of(task.work().inlinePayload().orElse(TaskPayload.NONE));
         Task.Attempts made = task.attempts();
-        if (payload.isEmpty()) {
-            TaskResult result =
-                    TaskResult.failure(Termination.Reason.NOT_STARTED, "its stored payload is missing or damaged");
+        Optional<String> chain = PipelineTaskRunner.chainRunOf(entry, task);
+        if (chain.isPresent() && !agenda.has(tasks, pipelines.withRecords(window.query(), chain.get()))) {
+            return;
+        }
+        Optional<String> fault = payload.isEmpty()
+                ? Optional.of("its stored payload is missing or damaged")
+                : chain.flatMap(pipelines::whyNotResumable);
+        if (fault.isPresent()) {
+            TaskResult result = TaskResult.failure(Termination.Reason.NOT_STARTED, fault.get());
             ledger.change(
-                    tasks, Optional.of(task), task.become(TaskState.FAILED, now, made.ended(Optional.of(result))));
+                    tasks,
+                    Optional.of(task),
+                    ledger.asNewestFailure(tasks, task.become(TaskState.FAILED, now, made.ended(Optional.of(result)))));
             reporter.failed(tasks, task.key(), now);
             return;
         }
@@ -225,6 +265,7 @@ final class TaskDispatcher {
             agenda.afterJobChange(tasks);
             return;
         }
+        chain.ifPresent(pipelines::reset);
         if (!task.work().partition().isEmpty()) {
             ledger.giveTurn(tasks, TaskIndexEntry.of(task), true);
         }
@@ -233,8 +274,14 @@ final class TaskDispatcher {
         }
         Task running = task.become(TaskState.RUNNING, task.time(), made.started());
         ledger.change(tasks, Optional.of(task), running);
-        prefetcher.started(tasks, TaskIndexEntry.of(task));
-        admission.start(entry, run(entry, running, payload.get(), RunTicket.NONE, now), node.get(), now);
+        RunInput input;
+        if (task.isItem()) {
+            input = tasks.steps.get(task.sequence()).inputOf(running);
+        } else {
+            prefetcher.started(tasks, TaskIndexEntry.of(task));
+            input = inputOf(entry, running, payload.get()).withChain(chain.orElse(""));
+        }
+        admission.start(entry, run(entry, running, input, RunTicket.NONE, now), node.get(), now);
         agenda.by(tasks, now);
     }
 
@@ -247,7 +294,8 @@ final class TaskDispatcher {
         if (lost.ticket().pools().isEmpty()
                 || task.successor().isPresent()
                 || task.epoch() < tasks.totals.epoch()
-                || isStopped(tasks, entry, now)) {
+                || isStopped(tasks, entry, now)
+                || (task.isItem() && tasks.steps.get(task.sequence()).isStopped)) {
             return false;
         }
         Task running = task.become(TaskState.RUNNING, task.time(), made.started());
@@ -255,20 +303,31 @@ final class TaskDispatcher {
                 new TaskPayload(lost.params(), lost.task().orElseThrow().payload());
         return admission.restart(
                 entry,
-                run(entry, running, payload, lost.ticket(), now),
+                run(
+                        entry,
+                        running,
+                        task.isItem()
+                                ? tasks.steps.get(task.sequence()).inputOf(running)
+                                : inputOf(entry, running, payload),
+                        lost.ticket(),
+                        now),
                 () -> ledger.change(tasks, Optional.of(task), running),
                 now);
     }
 
     /** The cause is random, since a restore takes sequences and attempts back, and agents refuse a run key that they know. */
-    private PendingRun run(JobEntry entry, Task task, TaskPayload payload, RunTicket slots, Instant now) {
-        RunInput input = RunInput.NONE
+    private PendingRun run(JobEntry entry, Task task, RunInput work, RunTicket slots, Instant now) {
+        RunInput input = work.withTicket(slots.withRepeats(task.attempts().repeats()));
+        return new PendingRun(entry.name(), entry.state().uid(), Trigger.TASK, "task:" + uids.get(), now, "", input);
+    }
+
+    /** Only the task of a pipeline starts other jobs: its steps. */
+    private static RunInput inputOf(JobEntry entry, Task task, TaskPayload payload) {
+        return RunInput.NONE
                 .withAt(task.work().at())
                 .withParams(payload.params())
-                .withAlone(true)
-                .withTicket(slots.withRepeats(task.attempts().repeats()))
+                .withAlone(!entry.definition().isHead())
                 .withTask(new TaskInput(
                         task.key(), task.sequence(), task.attempts().count(), payload.json()));
-        return new PendingRun(entry.name(), entry.state().uid(), Trigger.TASK, "task:" + uids.get(), now, "", input);
     }
 }

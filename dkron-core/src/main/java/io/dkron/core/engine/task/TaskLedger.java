@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /** Writes each change of a task together with its index entry, its payload and its job's totals (protocol P41). */
 final class TaskLedger {
@@ -32,6 +33,7 @@ final class TaskLedger {
     private final Optional<Instant> restored;
     private final Map<String, JobTasks> byUid = new LinkedHashMap<>();
     private Listener onChange = (tasks, task, created) -> {};
+    private BiConsumer<JobTasks, Task> onItemChange = (tasks, item) -> {};
     private TaskVolume used = TaskVolume.NONE;
 
     TaskLedger(Takeover takeover, Jobs jobs, Writes writes, RecordWindow window) {
@@ -56,6 +58,11 @@ final class TaskLedger {
 
     void onChange(Listener listener) {
         onChange = listener;
+    }
+
+    /** The listener stores the items, which count in no totals. */
+    void onItemChange(BiConsumer<JobTasks, Task> listener) {
+        onItemChange = listener;
     }
 
     Collection<JobTasks> all() {
@@ -141,6 +148,10 @@ final class TaskLedger {
 
     /** @param before empty if the key is new */
     void change(JobTasks tasks, Optional<Task> before, Task after) {
+        if (after.isItem()) {
+            onItemChange.accept(tasks, after);
+            return;
+        }
         before.ifPresent(old -> leave(tasks, old, after));
         window.put(StoredKinds.TASKS, tasks.names.task(after.key()), after);
         if (after.state() == TaskState.RUNNING) {

@@ -111,7 +111,7 @@ final class TaskRequestHandler {
     }
 
     void handle(Event.ChangeTasks event, JobEntry job, Consumer<Outcome> answer, Instant now) {
-        if (!job.definition().isSet(JobFields.TASKS) && ledger.find(job).isEmpty()) {
+        if (!job.definition().takesTasks() && ledger.find(job).isEmpty()) {
             answer.accept(takesNone(job));
             return;
         }
@@ -235,6 +235,10 @@ final class TaskRequestHandler {
     }
 
     private static Outcome takesNone(JobEntry job) {
+        if (job.definition().isSet(JobFields.FOR_EACH)) {
+            return conflict(
+                    "Job " + job.name() + " takes no tasks, since it has for_each: its items come from its parent.");
+        }
         return conflict("Job " + job.name() + " takes no tasks. Give it the field tasks, such as {\"parallel\": 10}.");
     }
 
@@ -244,7 +248,7 @@ final class TaskRequestHandler {
 
     /** A task that is added while all scheduled ones are cancelled would be cancelled too. */
     Optional<Outcome> refuseAdding(JobTasks tasks, JobEntry entry) {
-        if (!entry.definition().isSet(JobFields.TASKS)) {
+        if (!entry.definition().takesTasks()) {
             return Optional.of(takesNone(entry));
         }
         return Optional.of(busy(BulkChange.CANCEL_SCHEDULED))
@@ -301,7 +305,9 @@ final class TaskRequestHandler {
     }
 
     static boolean isAttemptOf(RunInput input, Task task) {
-        return input.task().filter(its -> its.sequence() == task.sequence()).isPresent();
+        return input.task()
+                .filter(its -> its.sequence() == task.sequence() && its.key().equals(task.key()))
+                .isPresent();
     }
 
     private Outcome retry(Call call, JobEntry entry, String key, Instant now) {

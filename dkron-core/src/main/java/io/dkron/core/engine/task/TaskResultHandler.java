@@ -66,7 +66,7 @@ final class TaskResultHandler implements RunListener {
             return;
         }
         settle(tasks, task, next);
-        if (next.state().ended()) {
+        if (next.state().ended() && !task.isItem()) {
             reporter.ended(run.entry(), run.group(), now);
         }
     }
@@ -76,7 +76,8 @@ final class TaskResultHandler implements RunListener {
         Task.Attempts made = task.attempts();
         Task.Attempts counted = made.ended(Optional.of(TaskResult.of(ended.execution())));
         boolean unstarted =
-                ended.execution().termination().isAnyOf(Termination.Reason.NOT_STARTED, Termination.Reason.NO_TARGET);
+                ended.execution().termination().isAnyOf(Termination.Reason.NOT_STARTED, Termination.Reason.NO_TARGET)
+                        && !ended.execution().details().isWorkspaceGone();
         if (run instanceof RunOutcome.Succeeded) {
             return task.become(TaskState.SUCCESS, now, counted);
         } else if (ended.execution().details().hasNotBegun()
@@ -108,6 +109,10 @@ final class TaskResultHandler implements RunListener {
 
     /** A successor replaces the task whatever its outcome, so that no retry runs with the older payload. */
     void settle(JobTasks tasks, Task running, Task ended) {
+        if (running.isItem()) { // the run of its step reports the failures
+            ledger.change(tasks, Optional.of(running), ended);
+            return;
+        }
         Task outcome = ended.state() == TaskState.FAILED ? ledger.asNewestFailure(tasks, ended) : ended;
         ledger.change(tasks, Optional.of(running), running.successor().isPresent() ? running.asSuccessor() : outcome);
         if (outcome.state() == TaskState.FAILED) {

@@ -3,6 +3,7 @@ package io.dkron.core.engine.task;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.task.RecordWindow.Listed;
+import io.dkron.core.job.TaskPolicy;
 import io.dkron.core.job.UndoneWorkDismissal;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.task.BulkChange;
@@ -55,7 +56,9 @@ final class TaskSweeper {
 
     /** Plans the deletion of a task that has just ended, or of the oldest failed one in its place. */
     void ended(JobTasks tasks, Task task) {
-        task.state().retention().ifPresent(kept -> agenda.by(tasks, task.time().plus(kept)));
+        if (task.state() != TaskState.FAILED) {
+            agenda.by(tasks, task.time().plus(TaskPolicy.MIN_RETENTION));
+        }
         if (hasTooManyFailed(tasks)) {
             agenda.by(tasks, task.time());
         }
@@ -102,7 +105,7 @@ final class TaskSweeper {
     private void expire(JobTasks tasks, Instant now) {
         List<TaskState> kept = Stream.of(TaskState.values())
                 .filter(state -> state.ended() && tasks.totals.count(state) > 0)
-                .filter(state -> state.retention().isPresent() || hasTooManyFailed(tasks))
+                .filter(state -> state != TaskState.FAILED || hasTooManyFailed(tasks))
                 .toList();
         RecordWindow.Query query = window.query();
         kept.forEach(state -> query.first(StoredKinds.TASK_INDEX, tasks.names.index(state), PAGE));
@@ -114,6 +117,7 @@ final class TaskSweeper {
                     .findFirst();
             Optional<Instant> expiry = first.flatMap(Listed::value).map(entry -> expiry(tasks, state, entry));
             if (expiry.filter(now::isBefore).isPresent()) {
+                agenda.by(tasks, now.plus(TaskPolicy.MIN_RETENTION)); // the job may remember its keys for less by then
                 agenda.by(tasks, Collections.max(List.of(expiry.get(), now.plus(EXPIRY_INTERVAL)))); // many in one go
             } else if (first.isPresent()) {
                 delete(tasks, state, first.get(), now);
@@ -127,14 +131,22 @@ final class TaskSweeper {
         }
     }
 
-    private static Instant expiry(JobTasks tasks, TaskState state, TaskIndexEntry entry) {
+    private Instant expiry(JobTasks tasks, TaskState state, TaskIndexEntry entry) {
         return tasks.totals
                 .bulk()
                 .filter(deletion -> deletion.change().states().contains(state)
                         && !entry.time().isAfter(deletion.at()))
                 .map(any -> Instant.EPOCH)
-                .or(() -> state.retention().map(entry.time()::plus))
-                .orElse(Instant.EPOCH); // a failed task beyond the limit
+                .orElseGet(() -> state == TaskState.FAILED
+                        ? Instant.EPOCH
+                        : entry.time().plus(retention(tasks))); // a failed one is beyond the limit
+    }
+
+    private Duration retention(JobTasks tasks) {
+        return ledger.jobOf(tasks)
+                .flatMap(entry -> entry.definition().taskPolicy())
+                .orElse(TaskPolicy.DEFAULT)
+                .retention();
     }
 
     /** Its entry is deleted with any change of a task, so the record need not be read. */

@@ -1,6 +1,7 @@
 package io.dkron.core.engine.worker;
 
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.worker.Deployment;
 import java.util.Collection;
 import java.util.Comparator;
@@ -76,8 +77,9 @@ final class Application {
                 .map(group -> group.iterator().next().deployment);
     }
 
-    boolean servesTasks(String method) {
-        return workers.values().stream().anyMatch(worker -> takesTasks(worker, method));
+    boolean servesTasks(WorkerTarget target) {
+        return workers.values().stream()
+                .anyMatch(worker -> takesTasks(worker, target.method()) && worker.meets(target.demand()));
     }
 
     /** Once a method is declared for tasks, an older one of that name would ignore their payloads. */
@@ -88,7 +90,22 @@ final class Application {
     }
 
     boolean canRun(Worker worker, OpenRun run) {
-        return run.isTask ? takesTasks(worker, run.method) : worker.has(run.method);
+        return (run.isTask ? takesTasks(worker, run.method) : worker.has(run.method))
+                && (worker.knowsPipelines || !run.needsPipelines)
+                && (run.workspacePlace.isEmpty() || run.workspacePlace.equals(worker.workspacePlace));
+    }
+
+    boolean serves(OpenRun run) {
+        return run.needsPipelines
+                ? workers.values().stream().anyMatch(worker -> canRun(worker, run))
+                : serves(run.method);
+    }
+
+    boolean serves(WorkerTarget target) {
+        return target.demand() == WorkerTarget.Demand.NONE
+                ? serves(target.method())
+                : workers.values().stream()
+                        .anyMatch(worker -> worker.has(target.method()) && worker.meets(target.demand()));
     }
 
     boolean serves(String method) {
@@ -139,8 +156,10 @@ final class Application {
     }
 
     /** @param ahead the methods of tasks that come first, beside the waiting runs */
-    boolean hasRoomForTask(String method, Stream<String> ahead) {
-        List<Worker> ready = readyFor(method);
+    boolean hasRoomForTask(WorkerTarget target, Stream<String> ahead) {
+        List<Worker> ready = readyFor(target.method()).stream()
+                .filter(worker -> worker.meets(target.demand()))
+                .toList();
         long slots = ready.stream().mapToLong(this::freeSlots).sum();
         List<String> first = ahead.toList();
         if (first.size() + waiting.size() < slots) { // spares each start a pass over all that wait

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,7 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
 
     @Override
     public Optional<WaitReason> absence(WorkerTarget target) {
-        if (find(target.app()).filter(app -> app.serves(target.method())).isPresent()) {
+        if (find(target.app()).filter(app -> app.serves(target)).isPresent()) {
             return Optional.empty();
         }
         return Optional.of(workersKnown ? WaitReason.NO_WORKER : WaitReason.WORKERS_UNKNOWN);
@@ -67,9 +68,7 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
 
     @Override
     public boolean takesTasks(WorkerTarget target) {
-        return find(target.app())
-                .filter(app -> app.servesTasks(target.method()))
-                .isPresent();
+        return find(target.app()).filter(app -> app.servesTasks(target)).isPresent();
     }
 
     @Override
@@ -77,7 +76,7 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
         Stream<String> earlier =
                 ahead.stream().filter(other -> other.app().equals(target.app())).map(WorkerTarget::method);
         return find(target.app())
-                .filter(app -> app.hasRoomForTask(target.method(), earlier))
+                .filter(app -> app.hasRoomForTask(target, earlier))
                 .isPresent();
     }
 
@@ -95,11 +94,31 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
         return find(target.app()).stream()
                 .anyMatch(app -> app.workers().stream()
                         .anyMatch(worker -> worker.has(target.method())
+                                && worker.meets(target.demand())
                                 && second - worker.heard <= maxSilence
                                 && worker.ignoredOffer < second - maxSilence
                                 && (!forTasks || app.takesTasks(worker, target.method()))
                                 && (worker.givenUp < worker.slots
                                         || !app.claimedBy(worker.id).isEmpty())));
+    }
+
+    @Override
+    public List<String> workspacePlaces(WorkerTarget target) {
+        return find(target.app()).stream()
+                .flatMap(app -> app.workers().stream())
+                .filter(worker -> worker.has(target.method()) && worker.knowsPipelines)
+                .flatMap(worker -> worker.workspacePlace.stream())
+                .distinct()
+                .toList();
+    }
+
+    @Override
+    public void deleteWorkspace(String id, String place) {
+        byName.values().stream()
+                .flatMap(app -> app.workers().stream())
+                .filter(worker -> worker.workspacePlace.equals(Optional.of(place)))
+                .max(Comparator.comparingLong(worker -> worker.heard))
+                .ifPresent(worker -> worker.workspacesToDelete.add(id));
     }
 
     /** A run may find a worker now, and a task a slot. */

@@ -76,7 +76,7 @@ final class ApplicationViewer {
     }
 
     private static Optional<String> stillDeclared(Application app, JobDefinition retired) {
-        String method = WorkerTarget.of(retired).orElseThrow().method();
+        String method = WorkerTarget.declaring(retired).orElseThrow().method();
         return app.representatives().stream()
                 .filter(worker -> worker.has(method))
                 .findFirst()
@@ -103,7 +103,7 @@ final class ApplicationViewer {
     }
 
     private static DeclaredJob job(Application app, JobDefinition job) {
-        String method = WorkerTarget.of(job).orElseThrow().method();
+        String method = WorkerTarget.declaring(job).orElseThrow().method();
         return new DeclaredJob(job.name(), method, WorkerTarget.isRetired(job), app.serves(method));
     }
 

@@ -85,7 +85,8 @@ final class DeadRunHandler {
     private boolean staysOnOffer(Application app, OpenRun task, Instant now) {
         boolean hasWorker = task.offeredTo.isPresent()
                 || !applications.workersKnown()
-                || !app.readyFor(task.method).isEmpty();
+                || task.workspacePlace.isPresent() // a new attempt would be bound to the same volume
+                || app.readyFor(task.method).stream().anyMatch(worker -> app.canRun(worker, task));
         boolean stays = applications
                 .execution(app.name, task.id)
                 .filter(execution -> tasks.review(jobs.find(task.job).orElseThrow(), execution, hasWorker, now))
@@ -95,7 +96,7 @@ final class DeadRunHandler {
     }
 
     private void checkUnclaimed(Application app, OpenRun run, Instant now) {
-        if (app.serves(run.method)) {
+        if (app.serves(run)) {
             jobs.find(run.job).ifPresent(entry -> run.giveUpAt = now.plus(applications.patience(entry)));
         } else if (applications.workersKnown()) {
             applications.execution(app.name, run.id).ifPresent(execution -> withoutWorker(app, run, execution, now));
@@ -116,11 +117,21 @@ final class DeadRunHandler {
             results.end(execution, ExecutionState.CANCELLED, Reason.CANCELLED, reason, false, now);
             writes.endStep();
         } else if (retired || (overdue && !entry.mayStartLate(execution, now))) {
-            String reason = "no worker of the application " + app.name + " has the job's method";
+            String reason = "no worker of the application " + app.name
+                    + (app.serves(run.method) ? whatItLacks(execution) : " has the job's method");
             fail(execution, Reason.NO_TARGET, reason, mayFindWorker && execution.trigger() != Trigger.SCHEDULE, now);
         } else {
             jobs.lookNow(entry);
         }
+    }
+
+    private static String whatItLacks(Execution execution) {
+        return execution
+                .input()
+                .context()
+                .workspace()
+                .map(workspace -> " has its workspace, which is on " + workspace.describePlace())
+                .orElse(" is new enough for items and the tasks of pipelines; upgrade its library");
     }
 
     private void checkClaimed(Application app, OpenRun run, Instant now) {

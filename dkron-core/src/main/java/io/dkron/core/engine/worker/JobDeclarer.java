@@ -58,7 +58,7 @@ public final class JobDeclarer {
     /** Takes the stored declarations, and deletes those whose jobs are gone. */
     void recover(Map<String, JobDefinition> stored) {
         stored.values()
-                .forEach(declared -> WorkerTarget.of(declared)
+                .forEach(declared -> WorkerTarget.declaring(declared)
                         .ifPresent(target -> appliedTo(target.app()).put(declared.name(), declared)));
         applied.values().forEach(this::dropOrphans);
     }
@@ -101,7 +101,7 @@ public final class JobDeclarer {
     Optional<JobDefinition> owned(JobDefinition declared) {
         return jobs.find(declared.name())
                 .map(JobEntry::definition)
-                .filter(stored -> WorkerTarget.of(stored).equals(WorkerTarget.of(declared)));
+                .filter(stored -> WorkerTarget.declaring(stored).equals(WorkerTarget.declaring(declared)));
     }
 
     /** What keeps a declaration from being applied, whatever the others say. The fields are named as in the job. */
@@ -147,7 +147,8 @@ public final class JobDeclarer {
     List<JobName> undeclared(String app, Set<String> methods) {
         return jobsOf(app).stream()
                 .filter(job -> !WorkerTarget.isRetired(job)
-                        && !methods.contains(WorkerTarget.of(job).orElseThrow().method()))
+                        && !methods.contains(
+                                WorkerTarget.declaring(job).orElseThrow().method()))
                 .map(JobDefinition::name)
                 .toList();
     }

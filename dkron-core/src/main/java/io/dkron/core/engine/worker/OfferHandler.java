@@ -114,7 +114,8 @@ final class OfferHandler {
         Set<String> unserved = new HashSet<>();
         for (Iterator<OpenRun> runs = app.waiting.iterator(); runs.hasNext() && !takers.isEmpty(); ) {
             OpenRun run = runs.next();
-            String demand = run.isTask ? "task " + run.method : run.method;
+            String demand =
+                    (run.isTask ? "task " : "") + run.method + (run.needsPipelines ? " " + run.workspacePlace : "");
             Optional<Worker> taker = unserved.contains(demand) ? Optional.empty() : take(app, takers, run);
             if (taker.isEmpty()) {
                 unserved.add(demand);
@@ -174,8 +175,9 @@ final class OfferHandler {
             List<WorkerReply.Offer> offered = offers.stream()
                     .map(run -> new WorkerReply.Offer(run.id, run.method))
                     .toList();
-            writes.afterCommit(
-                    new Effect.Answer(requestId, new Outcome.Reply(new WorkerReply.Offered(offered, cancel))));
+            writes.afterCommit(new Effect.Answer(
+                    requestId, new Outcome.Reply(new WorkerReply.Offered(offered, cancel, worker.workspacesToDelete))));
+            worker.workspacesToDelete.clear();
         });
         worker.poll = Optional.empty();
         app.polling.remove(worker);

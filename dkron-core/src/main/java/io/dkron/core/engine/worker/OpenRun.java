@@ -2,6 +2,7 @@ package io.dkron.core.engine.worker;
 
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.Workspace;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.queue.QueuedRun;
@@ -17,6 +18,8 @@ final class OpenRun {
     final JobName job;
     final String method;
     final boolean isTask;
+    final boolean needsPipelines; // an older worker would run it without its item, payload or workspace
+    final Optional<String> workspacePlace;
     final QueuedRun.Rank rank;
 
     Optional<Worker> offeredTo = Optional.empty();
@@ -35,6 +38,10 @@ final class OpenRun {
         this.job = execution.job();
         this.method = method;
         this.isTask = execution.input().task().isPresent();
+        workspacePlace = execution.input().context().workspace().map(Workspace::place);
+        needsPipelines = workspacePlace.isPresent()
+                || execution.input().item().isPresent()
+                || execution.input().context().task().isPresent();
         long position = execution
                 .input()
                 .ticket()

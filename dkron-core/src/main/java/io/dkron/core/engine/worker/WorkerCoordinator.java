@@ -141,20 +141,11 @@ public final class WorkerCoordinator implements LeaderTask, RunListener {
             return refusal.get();
         }
         app.worker(id).ifPresent(earlier -> remove(app, earlier));
-        Worker worker = new Worker(
-                id,
-                call.host(),
-                shared.orElse(call.deployment()),
-                call.tasks(),
-                event.request(),
-                applications.second());
-        boolean firstForTasks = worker.takesTasks
-                && app.workers().stream()
-                        .noneMatch(other ->
-                                other.takesTasks && other.deployment.digest().equals(worker.deployment.digest()));
+        Worker worker = new Worker(id, call, shared.orElse(call.deployment()), event.request(), applications.second());
+        boolean isFirstOfItsKind = app.workers().stream().noneMatch(worker::isLike);
         app.add(worker);
         boolean ruling = deployments.registered(app, worker, now);
-        if (shared.isEmpty() || firstForTasks) {
+        if (isFirstOfItsKind) {
             admission.membersChanged();
         }
         return new Outcome.Reply(new WorkerReply.Registered(ruling, ruling ? app.problems : List.of()));
@@ -220,6 +211,8 @@ public final class WorkerCoordinator implements LeaderTask, RunListener {
         app.clearOrphans(worker.id);
         if (app.deployment(worker.deployment.digest()).isEmpty()) {
             deployments.ended(app, worker.deployment);
+        }
+        if (app.workers().stream().noneMatch(worker::isLike)) {
             admission.membersChanged();
         }
     }
@@ -242,7 +235,7 @@ public final class WorkerCoordinator implements LeaderTask, RunListener {
 
     @Override
     public void jobDeleted(JobEntry entry) {
-        jobDeleted |= WorkerTarget.of(entry.definition()).isPresent();
+        jobDeleted |= WorkerTarget.declaring(entry.definition()).isPresent();
     }
 
     /** Comes after the tasks that start runs, so that all runs of one event share the answers to the polls. */

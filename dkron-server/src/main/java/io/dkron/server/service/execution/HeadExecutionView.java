@@ -1,6 +1,7 @@
 package io.dkron.server.service.execution;
 
 import io.dkron.core.chain.ChainRun;
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.Job;
@@ -18,7 +19,7 @@ record HeadExecutionView(Function<String, Optional<ChainRun>> chainRuns) {
     private record Result(JobStatus status, Instant end) {}
 
     Execution of(Job job, Execution stored) {
-        if (!job.definition().isHead() || !stored.success()) {
+        if (!job.definition().isHead() || !stored.success() || CompositeRun.is(stored)) {
             return stored;
         }
         return job.state().lastGroups().stream()
