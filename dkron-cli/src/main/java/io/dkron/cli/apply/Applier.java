@@ -33,7 +33,7 @@ public final class Applier {
 
     /**
      * Makes all changes, even if some fail. After a failure nothing is deleted, and no further step of
-     * that pipeline is saved. A new pipeline gets its schedule and hook once all its steps are stored.
+     * that pipeline is saved. A new pipeline gets its schedule, hook and tasks once all its steps are stored.
      *
      * @param warnings gets those that the check could not give, since other jobs were not stored yet
      * @return how many changes failed or were skipped
@@ -95,7 +95,8 @@ public final class Applier {
     private void start(Change first, Consumer<String> warnings) {
         if (isStopped(first)) {
             failures++;
-            failed.accept(where(first) + ": has no schedule or hook yet, since another step failed; apply again");
+            failed.accept(where(first)
+                    + ": has no schedule or hook yet and takes no tasks, since another step failed; apply again");
         } else {
             attempt(first, () -> apply(first, warnings));
         }

@@ -208,6 +208,7 @@ public final class Checker {
                 (field, all) -> JobParents.needs(job.fields()).stream()
                         .filter(need -> !parents.contains((String) need.get("job")))
                         .toList());
+        fields.remove("for_each"); // it may name one of them
         if (JobParents.of(fields).isEmpty()) {
             FollowerFields.remove(fields);
         }

@@ -3,16 +3,21 @@ package io.dkron.cli.apply;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.file.JobParents;
 import io.dkron.core.json.Json;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The fields that are valid only in a job with parents: {@code join_period}, {@code when}, and {@code inherit} of a parameter. Stateless. */
+/** The fields that are valid only in a job with parents, and {@code inherit} of a parameter. Stateless. */
 final class FollowerFields {
+    /** Without {@code when}, whose stored form differs from the written one. */
+    private static final List<String> AS_WRITTEN =
+            List.of("join_period", "round_starts_with", "for_each", "workspace", "on_failure");
+
     private FollowerFields() {}
 
     static boolean areIn(Map<String, Object> job) {
-        return job.containsKey("join_period") || job.containsKey("when") || inherits(job);
+        return AS_WRITTEN.stream().anyMatch(job::containsKey) || job.containsKey("when") || inherits(job);
     }
 
     static boolean inherits(Map<String, Object> job) {
@@ -21,8 +26,7 @@ final class FollowerFields {
     }
 
     static void remove(Map<String, Object> job) {
-        job.remove("join_period");
-        job.remove("round_starts_with");
+        AS_WRITTEN.forEach(job::remove);
         job.remove("when");
         if (inherits(job)) {
             Map<String, Object> written = Fields.object(job, "params");
@@ -41,9 +45,11 @@ final class FollowerFields {
     static Definition restore(Definition checked, Map<String, Object> job) {
         Map<String, Object> when = JobParents.condition(job);
         Definition definition = when.isEmpty() ? checked : checked.with("when", when);
-        for (String field : inherits(job)
-                ? List.of("join_period", "round_starts_with", "params", "schedule")
-                : List.of("join_period", "round_starts_with")) {
+        List<String> removed = new ArrayList<>(AS_WRITTEN);
+        if (inherits(job)) {
+            removed.addAll(List.of("params", "schedule"));
+        }
+        for (String field : removed) {
             if (job.getOrDefault(field, Json.NULL) != Json.NULL) {
                 definition = definition.with(field, job.get(field));
             }

@@ -10,9 +10,9 @@ import java.util.Map;
 final class StartFields {
     private static final String MANUALLY = "@manually";
 
-    /** The hook, and what is valid only with a schedule that fires. */
+    /** The hook, the tasks, and what is valid only with a schedule that fires. */
     private static final List<String> REMOVED =
-            List.of("hook", "jitter", "exclude", "only", "on_excluded", "every_weeks");
+            List.of("hook", "tasks", "after_previous", "jitter", "exclude", "only", "on_excluded", "every_weeks");
 
     private StartFields() {}
 
@@ -28,14 +28,18 @@ final class StartFields {
 
     private static boolean areIn(Definition definition) {
         Map<String, Object> job = definition.brief();
-        return job.containsKey("hook") || !List.of("", MANUALLY).contains(Fields.text(job, "schedule"));
+        return job.containsKey("hook")
+                || job.containsKey("tasks")
+                || !List.of("", MANUALLY).contains(Fields.text(job, "schedule"));
     }
 
     /** The job as JSON, such that only a person starts it. */
     static byte[] without(JobSource job) {
         Map<String, Object> fields = job.fields();
         REMOVED.forEach(fields::remove);
-        fields.put("schedule", MANUALLY);
+        if (job.parents().isEmpty()) {
+            fields.put("schedule", MANUALLY);
+        }
         return Json.write(fields);
     }
 }

@@ -15,6 +15,7 @@ import io.dkron.cli.apply.PipelineLossFinder;
 import io.dkron.cli.apply.Planner;
 import io.dkron.cli.apply.PoolChange;
 import io.dkron.cli.apply.PoolUseChecker;
+import io.dkron.cli.apply.WorkspaceChecker;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.file.JobFileException;
@@ -88,6 +89,7 @@ public final class ApplyCommand extends ApiCommand {
             List<PoolChange> pools = PoolChange.plan(api, contents.pools());
             List<Checked> checked = new PoolUseChecker(pools, new Checker(api, calendars))
                     .check(OnlyNodeResolver.resolve(api, contents.jobs()));
+            WorkspaceChecker.check(api, checked);
             calendars.forEach(this::warn);
             warn(checked);
             List<Change> plan = new Planner(api).plan(checked, prune, labels);

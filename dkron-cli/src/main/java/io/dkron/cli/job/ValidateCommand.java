@@ -8,6 +8,7 @@ import io.dkron.cli.apply.OnlyNodeResolver;
 import io.dkron.cli.apply.OwnershipChecker;
 import io.dkron.cli.apply.PoolChange;
 import io.dkron.cli.apply.PoolUseChecker;
+import io.dkron.cli.apply.WorkspaceChecker;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.file.JobFileException;
@@ -44,6 +45,7 @@ public final class ValidateCommand extends ApiCommand {
             List<Checked> checked = new PoolUseChecker(pools, new Checker(api, calendars))
                     .check(OnlyNodeResolver.resolve(api, contents.jobs()));
             OwnershipChecker.check(api, checked);
+            WorkspaceChecker.check(api, checked);
             calendars.forEach(this::print);
             pools.forEach(pool -> out().println(Safe.text(
                     pool.source().place() + ": pool " + pool.wanted().name() + ": valid")));

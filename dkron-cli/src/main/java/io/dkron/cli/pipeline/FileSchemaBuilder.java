@@ -104,6 +104,7 @@ public final class FileSchemaBuilder {
                 described(
                         anyOf(SCALAR, arrayOf(SCALAR)),
                         "The jobs or pipelines that it follows, in place of a schedule."));
+        keys.put("on_failure", described(SCALAR, "The step that runs once, after all others, if any of them failed."));
         keys.put("use", described(TEXT, "A file with kind: steps, relative to this one."));
         return keys;
     }

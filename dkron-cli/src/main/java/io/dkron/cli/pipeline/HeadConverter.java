@@ -23,6 +23,9 @@ record HeadConverter(String name, SourceValue top, Map<String, StepGraph> pipeli
     private static final Set<String> FROM_FIRST_STEP =
             Set.of("metadata", "owner", "owner_email", "keep", "queue_limit", "queue_timeout");
 
+    /** An empty map under these keys is not the same as none. */
+    private static final Set<String> KEPT_IF_EMPTY = Set.of("hook", "tasks");
+
     SourceValue convert() {
         List<PipelineStep> first = pipelines.get(name).steps().stream()
                 .filter(step -> step.needs().isEmpty())
@@ -38,7 +41,7 @@ record HeadConverter(String name, SourceValue top, Map<String, StepGraph> pipeli
                 .with("metadata", head.section("metadata").with(PipelineHead.KEY, name));
         SourceValue whole = top.map().containsKey("after") ? following(head) : starting(head);
         return whole.filter(key -> whole.find(key)
-                        .filter(value -> !value.isMap() || !value.map().isEmpty() || key.equals("hook"))
+                        .filter(value -> !value.isMap() || !value.map().isEmpty() || KEPT_IF_EMPTY.contains(key))
                         .isPresent())
                 .over(top.replacedBy(Map.of()).with("name", name));
     }
@@ -51,7 +54,8 @@ record HeadConverter(String name, SourceValue top, Map<String, StepGraph> pipeli
                             "has no effect, since overlap covers the whole chain run; give overlap to a step to cover only that");
                 });
         SourceValue scheduled = head.with("schedule", schedule());
-        return head.find("overlap").isPresent() || head.find("concurrency").isPresent()
+        return Stream.of("overlap", "concurrency", "tasks")
+                        .anyMatch(key -> head.find(key).isPresent())
                 ? scheduled
                 : scheduled.with("overlap", "queue");
     }

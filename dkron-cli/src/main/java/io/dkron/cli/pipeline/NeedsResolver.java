@@ -3,6 +3,7 @@ package io.dkron.cli.pipeline;
 import io.dkron.cli.file.SourceValue;
 import io.dkron.core.access.Glob;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.Need;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Turns the short names and patterns in the {@code needs} of one file into the names of jobs. Immutable. */
+/** Turns the short names and patterns in {@code needs}, {@code for_each} and {@code on_failure} of one file into the names of jobs. Immutable. */
 final class NeedsResolver {
     private static final int MAX_NEEDS =
             JobFields.NEEDS.schema().limits().get("maxItems").intValue();
@@ -22,37 +23,82 @@ final class NeedsResolver {
      * @param name without the prefix of the file
      * @param source the entry
      * @param needs as written; empty if it follows the entry before
+     * @param forEach as written; only a single step can have it
      * @param lastSteps the jobs that a follower of this block waits for
      */
     record Block(
             String name,
             SourceValue source,
             Optional<SourceValue> needs,
+            Optional<SourceValue> forEach,
             List<PipelineStep> steps,
             List<String> lastSteps) {}
 
     private final String prefix;
+
+    /** The step that {@code on_failure} names. It has no place in the order, so it is in neither of the lists. */
+    private final Optional<Block> failureStep;
+
     private final List<List<Block>> entries;
     private final List<Block> blocks;
 
     /** @param entries for each entry of {@code steps}, the copies that {@code repeat} made of it */
-    NeedsResolver(String prefix, List<List<Block>> entries) {
+    NeedsResolver(String prefix, List<List<Block>> entries, Optional<SourceValue> onFailure) {
         this.prefix = prefix;
-        this.entries = entries;
-        this.blocks = entries.stream().flatMap(List::stream).toList();
+        List<Block> all = entries.stream().flatMap(List::stream).toList();
+        checkNames(all);
+        this.failureStep = onFailure.map(name -> failureStep(name, all));
+        this.entries = entries.stream()
+                .filter(copies -> failureStep.filter(copies::contains).isEmpty())
+                .toList();
+        this.blocks = this.entries.stream().flatMap(List::stream).toList();
+    }
+
+    private Block failureStep(SourceValue name, List<Block> all) {
+        List<String> known = all.stream().map(Block::name).toList();
+        if (!known.contains(name.text())) {
+            throw name.error("must name a step of this file" + SourceValue.suggestion(name.text(), known));
+        }
+        if (all.size() == 1) {
+            throw name.error("names the only step, so there is none whose failure it could handle");
+        }
+        Block block = all.get(known.indexOf(name.text()));
+        for (String key : List.of("needs", "for_each", "repeat", "use")) {
+            block.source().find(key).ifPresent(value -> {
+                throw value.error(
+                        "is not allowed in the step that on_failure names, which runs once, after all others");
+            });
+        }
+        return block;
     }
 
     StepGraph resolve() {
-        checkNames();
         Map<String, List<List<SourceValue>>> needs = new HashMap<>();
         List<Block> before = List.of();
         for (List<Block> copies : entries) {
             for (Block block : copies) {
-                needs.put(block.name(), block.needs().isPresent() ? written(block) : List.of(implied(block, before)));
+                needs.put(block.name(), block.needs().isPresent() ? written(block) : implied(block, before));
             }
             before = copies;
         }
-        return graph(needs, new BranchJoiner(graph(needs, UnaryOperator.identity()))::join);
+        StepGraph graph = graph(needs, new BranchJoiner(graph(needs, UnaryOperator.identity()))::join);
+        return failureStep.map(block -> withFailureStep(graph, block)).orElse(graph);
+    }
+
+    /** It also follows handlers, since the failure of a clean-up is a failure of the pipeline. */
+    private static StepGraph withFailureStep(StepGraph graph, Block block) {
+        SourceValue need = block.source().replacedBy(Map.of()).with("on", Need.Outcome.FAILURE.text());
+        List<SourceValue> needs = StepGraph.unfollowed(graph.steps()).stream()
+                .map(job -> need.with("job", job))
+                .toList();
+        if (needs.size() > MAX_NEEDS) {
+            throw block.source()
+                    .error("is named by on_failure, and would wait for " + needs.size()
+                            + " last steps; join them in groups, so that at most " + MAX_NEEDS + " are left");
+        }
+        PipelineStep step = block.steps().getFirst().after(needs).with("on_failure", need.replacedBy(true));
+        return new StepGraph(
+                Stream.concat(graph.steps().stream(), Stream.of(step)).toList());
     }
 
     /** @param needs for each block and each of its written entries, the entries that this stands for */
@@ -63,14 +109,32 @@ final class NeedsResolver {
                     .map(joiner)
                     .flatMap(List::stream)
                     .toList();
-            block.steps().forEach(step -> steps.add(step.needs().isEmpty() ? step.after(own) : step));
+            for (PipelineStep written : block.steps()) {
+                PipelineStep step = listSource(block)
+                        .map(job -> written.with(
+                                "for_each", block.forEach().orElseThrow().with("job", job)))
+                        .orElse(written);
+                steps.add(step.needs().isEmpty() ? step.after(own) : step);
+            }
         }
         return new StepGraph(steps);
     }
 
-    private void checkNames() {
+    /** The full name of the job in the block's {@code for_each}. */
+    private Optional<SourceValue> listSource(Block block) {
+        return block.forEach().map(forEach -> {
+            SourceValue written = forEach.require("job");
+            List<String> jobs = jobs(written, block);
+            if (jobs.size() > 1) {
+                throw written.error("stands for " + jobs.size() + " steps; name the one whose result has the list");
+            }
+            return written.replacedBy(jobs.getFirst());
+        });
+    }
+
+    private void checkNames(List<Block> all) {
         Map<String, Block> owners = new HashMap<>();
-        for (Block block : blocks) {
+        for (Block block : all) {
             for (String name : names(block)) {
                 Block other = owners.putIfAbsent(name, block);
                 if (other != null) {
@@ -94,14 +158,19 @@ final class NeedsResolver {
         return step.name().substring(prefix.length() + 1);
     }
 
-    private List<SourceValue> implied(Block block, List<Block> before) {
+    /** The entry before the block, and the step that has its list. */
+    private List<List<SourceValue>> implied(Block block, List<Block> before) {
         SourceValue need = block.source().replacedBy(Map.of());
         List<SourceValue> needs = before.stream()
                 .flatMap(other -> other.lastSteps().stream())
                 .map(job -> need.with("job", job))
                 .toList();
-        checkCount(needs.size(), block.source());
-        return needs;
+        List<SourceValue> further = listSource(block).stream()
+                .filter(job -> needs.stream().map(PipelineStep::parent).noneMatch(job.text()::equals))
+                .map(job -> need.with("job", job))
+                .toList();
+        checkCount(needs.size() + further.size(), block.source());
+        return List.of(needs, further);
     }
 
     private List<List<SourceValue>> written(Block block) {
@@ -127,6 +196,10 @@ final class NeedsResolver {
 
     private List<String> jobs(SourceValue written, Block follower) {
         String pattern = written.text();
+        if (failureStep.filter(block -> block.name().equals(pattern)).isPresent()) {
+            throw written.error(
+                    pattern + " is named by on_failure and runs after all other steps, so none can follow it");
+        }
         List<String> jobs = new ArrayList<>();
         for (Block block : blocks) {
             if (block.name().equals(follower.name()) && pattern.contains("*")) {

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -86,7 +87,11 @@ public final class PipelineExpander {
         SourceValue top = variables.fill(document.filter(key -> !PipelineKeys.STEPS_FILE.contains(key)));
         // Every step gets the zone, since its own times of day, as in done_by, are meant in it too.
         StepGraph graph = new StepExpander(new StepsFileReader(source.tree()), limits)
-                .expand(new StepExpander.Context(document, name, variables, top.filter("timezone"::equals)));
+                .expand(
+                        new StepExpander.Context(document, name, variables, top.filter("timezone"::equals)),
+                        top.map().containsKey("on_failure")
+                                ? Optional.of(top.require("on_failure"))
+                                : Optional.empty());
         tops.put(name, top);
         graphs.put(name, graph);
     }

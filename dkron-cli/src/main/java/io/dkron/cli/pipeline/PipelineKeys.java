@@ -20,7 +20,8 @@ final class PipelineKeys {
             "every_weeks",
             "misfire",
             "misfire_limit",
-            "misfire_grace");
+            "misfire_grace",
+            "after_previous");
 
     /** The keys that a pipeline with {@code after} cannot have, since it runs in the chain runs of others. */
     static final List<String> OWN_START = join(START, "cron", "overlap", "concurrency");
@@ -37,24 +38,35 @@ final class PipelineKeys {
             "links",
             "timezone",
             "params",
+            "tasks",
             "join_period",
             "join_newest",
             "round_starts_with");
 
-    static final List<String> PIPELINE =
-            join(HEAD, "kind", "name", "after", "cron", "chain_timeout", "vars", "defaults", "steps");
+    static final List<String> PIPELINE = join(
+            HEAD,
+            "kind",
+            "name",
+            "after",
+            "cron",
+            "chain_timeout",
+            "workspace",
+            "on_failure",
+            "vars",
+            "defaults",
+            "steps");
     static final List<String> STEPS_FILE = List.of("kind", "vars", "defaults", "steps");
 
     static final List<String> DEFAULTS = join(
             JobFields.names().stream()
                     .filter(field -> !START.contains(field))
-                    .filter(field ->
-                            !List.of("name", "needs", "parent_job", "ephemeral").contains(field))
+                    .filter(field -> !List.of("name", "needs", "parent_job", "ephemeral", "for_each", "on_failure")
+                            .contains(field))
                     .toList(),
             "run",
             "all_nodes",
             "last_command_decides");
-    static final List<String> STEP = join(DEFAULTS, "name", "needs", "repeat");
+    static final List<String> STEP = join(DEFAULTS, "name", "needs", "for_each", "repeat");
     static final List<String> USE = List.of("use", "name", "needs", "repeat", "vars");
     static final List<String> NEED = JobFields.NEEDS.schema().items().orElseThrow().keys().stream()
             .map(ValueSchema.Key::name)

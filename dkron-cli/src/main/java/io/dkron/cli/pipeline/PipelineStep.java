@@ -23,6 +23,10 @@ record PipelineStep(String name, SourceValue fields, List<SourceValue> needs) {
         return needs.stream().map(PipelineStep::parent).toList();
     }
 
+    PipelineStep with(String field, SourceValue value) {
+        return new PipelineStep(name, fields.with(field, value), needs);
+    }
+
     PipelineStep after(List<SourceValue> parents) {
         return new PipelineStep(name, fields, parents);
     }

@@ -35,7 +35,7 @@ final class StepConverter {
                 && !own.map().containsKey("chain_timeout")) {
             job = job.with("chain_timeout", top.require("chain_timeout"));
         }
-        SourceValue whole = owned(withExecutor(job));
+        SourceValue whole = owned(withWorkspace(withExecutor(job)));
         return whole.filter(key -> (JobFields.names().contains(key) || FILE_KEYS.contains(key))
                         && whole.find(key).isPresent())
                 .over(own.replacedBy(Map.of()).with("name", step.name()));
@@ -79,6 +79,14 @@ final class StepConverter {
             throw job.error("needs run, or executor and executor_config");
         }
         return job.with("executor", "shell");
+    }
+
+    private SourceValue withWorkspace(SourceValue job) {
+        return top.find("workspace").isPresent()
+                        && !job.map().containsKey("workspace")
+                        && PipelineHead.hasFiles(job.require("executor").text().strip())
+                ? job.with("workspace", top.require("workspace"))
+                : job;
     }
 
     private SourceValue owned(SourceValue job) {

@@ -46,7 +46,8 @@ final class StepExpander {
         return name;
     }
 
-    StepGraph expand(Context file) {
+    /** @param onFailure the name of the step that runs after any failure */
+    StepGraph expand(Context file, Optional<SourceValue> onFailure) {
         PipelineKeys.check(file.document().section("defaults"), PipelineKeys.DEFAULTS, "defaults");
         SourceValue steps = file.document().require("steps");
         if (steps.list().isEmpty()) {
@@ -62,7 +63,7 @@ final class StepExpander {
             }
             entries.add(copies);
         }
-        return new NeedsResolver(file.prefix(), entries).resolve();
+        return new NeedsResolver(file.prefix(), entries, onFailure).resolve();
     }
 
     /** A scope for each combination of the values. */
@@ -89,12 +90,13 @@ final class StepExpander {
     private Block step(SourceValue entry, Context file, VariableScope variables) {
         ExpansionLimits.checkSteps(++stepCount, entry);
         String name = name(entry, variables);
-        SourceValue fields =
-                variables.fill(entry.filter(PipelineKeys.DEFAULTS::contains)).over(defaults(file, variables));
+        SourceValue own = entry.filter(key -> PipelineKeys.DEFAULTS.contains(key) || key.equals("for_each"));
+        SourceValue fields = variables.fill(own).over(defaults(file, variables));
         limits.addCopy(fields);
         BareVariableChecker.check(fields, variables);
         PipelineStep step = new PipelineStep(file.prefix() + "-" + name, fields, List.of());
-        return new Block(name, entry, needs(entry, variables), List.of(step), List.of(step.name()));
+        return new Block(
+                name, entry, needs(entry, variables), fields.find("for_each"), List.of(step), List.of(step.name()));
     }
 
     private Block used(SourceValue entry, Context file, VariableScope variables) {
@@ -110,9 +112,9 @@ final class StepExpander {
         String prefix = file.prefix() + "-" + name;
         VariableScope inner = passed(entry, document, variables).named(prefix);
         openFiles.push(document);
-        StepGraph graph = expand(new Context(document, prefix, inner, defaults(file, variables)));
+        StepGraph graph = expand(new Context(document, prefix, inner, defaults(file, variables)), Optional.empty());
         openFiles.pop();
-        return new Block(name, entry, needs(entry, variables), graph.steps(), graph.lastSteps());
+        return new Block(name, entry, needs(entry, variables), Optional.empty(), graph.steps(), graph.lastSteps());
     }
 
     /** A used file sees only its own variables, so that it means the same wherever it is used. */

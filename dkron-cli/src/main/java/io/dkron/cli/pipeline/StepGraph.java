@@ -59,11 +59,14 @@ final class StepGraph {
      * although the work has failed.
      */
     List<String> lastSteps() {
-        List<PipelineStep> work =
-                steps.stream().filter(step -> !isHandler(step)).toList();
+        return unfollowed(steps.stream().filter(step -> !isHandler(step)).toList());
+    }
+
+    /** The names of those of these steps that none of the others needs. */
+    static List<String> unfollowed(List<PipelineStep> steps) {
         Set<String> followed =
-                work.stream().flatMap(step -> step.parents().stream()).collect(Collectors.toSet());
-        return work.stream()
+                steps.stream().flatMap(step -> step.parents().stream()).collect(Collectors.toSet());
+        return steps.stream()
                 .map(PipelineStep::name)
                 .filter(name -> !followed.contains(name))
                 .toList();

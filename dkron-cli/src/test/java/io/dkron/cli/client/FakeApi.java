@@ -55,6 +55,7 @@ public final class FakeApi implements AutoCloseable {
     private final Map<String, List<Map<String, Object>>> recent = new ConcurrentHashMap<>();
     private Runnable beforeSave = () -> {};
     private String chainRuns = "[]";
+    private String members = "[]";
     private int revision;
     private volatile String lastBody = "";
     private final List<String> bodies = new CopyOnWriteArrayList<>();
@@ -184,6 +185,11 @@ public final class FakeApi implements AutoCloseable {
         chainRuns = json;
     }
 
+    /** Sets the list of members, as JSON. */
+    public synchronized void members(String json) {
+        members = json;
+    }
+
     /** Does something just before the next save. */
     public synchronized void beforeNextSave(Runnable action) {
         beforeSave = action;
@@ -263,6 +269,9 @@ public final class FakeApi implements AutoCloseable {
         }
         if (path.equals("/v1/chain-runs")) {
             return json(200, Json.read(chainRuns));
+        }
+        if (path.equals("/v1/members")) {
+            return json(200, Json.read(members));
         }
         if (path.equals("/v1/jobs/bulk")) {
             return bulk(body);
