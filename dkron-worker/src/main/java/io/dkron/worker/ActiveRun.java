@@ -4,14 +4,18 @@ import io.dkron.client.JsonMap;
 import io.dkron.worker.internal.RunResult;
 import java.io.PrintWriter;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** A granted run: calls its method at most once, and collects what is to be reported. Thread-safe. */
 final class ActiveRun implements JobRun {
@@ -19,11 +23,12 @@ final class ActiveRun implements JobRun {
     private static final int MAX_MESSAGE = 200;
     private static final int MAX_ERROR = 1_000;
 
-    private final String app;
+    private final String prefix;
     private final JsonMap grant;
     private final OutputTail tail = new OutputTail();
     private final RunResult result;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile Optional<Path> workspace = Optional.empty();
     private long startNanos = System.nanoTime();
     private boolean held;
     private Thread thread;
@@ -35,10 +40,29 @@ final class ActiveRun implements JobRun {
     private long reportedBytes;
     private Map<String, Object> unreportedProgress = Map.of();
 
-    ActiveRun(String app, JsonMap grant) {
-        this.app = app;
+    /** @param scope the full name of its pipeline, or else the application's: its method names parents without that */
+    ActiveRun(String scope, JsonMap grant) {
+        this.prefix = scope + "-";
         this.grant = grant;
-        this.result = new RunResult(taskKey().isPresent());
+        this.result = new RunResult(isTask() || itemIndex().isPresent());
+    }
+
+    /** Whether it is the attempt of a task, as opposed to a step of a task's pipeline. */
+    boolean isTask() {
+        return taskKey().isPresent() && chainRun().isEmpty();
+    }
+
+    /** The fields {@code id} and {@code new}; none without a workspace. */
+    JsonMap grantedWorkspace() {
+        return grant.object("workspace");
+    }
+
+    void useWorkspace(Path folder) {
+        workspace = Optional.of(folder);
+    }
+
+    Optional<Path> usedWorkspace() {
+        return workspace;
     }
 
     /** The id in the protocol. */
@@ -94,7 +118,9 @@ final class ActiveRun implements JobRun {
             outcome = failure instanceof OutOfMemoryError ? Verdict.OUT_OF_MEMORY : outcome;
             failure.printStackTrace(output());
             outcome = Verdict.thrown(failure);
-            if (taskKey().isPresent()) { // a task keeps only the end of the output, which would be stack frames
+            if (isTask()
+                    || itemIndex()
+                            .isPresent()) { // a task keeps only the end of the output, which would be stack frames
                 output().println(shortened(failure.toString(), MAX_ERROR));
             }
             Level level = isCancelled() ? Level.DEBUG : Level.WARNING;
@@ -194,7 +220,10 @@ final class ActiveRun implements JobRun {
                 fields.put("reason", verdict.reason());
                 fields.put("error", shortened(verdict.error(), MAX_ERROR));
                 fields.putAll(verdict.retry().reportFields());
-                if (held) {
+                if (verdict.equals(Verdict.WORKSPACE_GONE)) {
+                    fields.put("workspace_gone", true);
+                } else if (held
+                        && itemIndex().isEmpty()) { // an item would be repeated for as long as its volume is full
                     fields.put("begun", false);
                 }
             }
@@ -250,12 +279,39 @@ final class ActiveRun implements JobRun {
 
     @Override
     public Optional<String> taskKey() {
-        return grant.object("task").string("key");
+        // Unless its pipeline runs for a task, an item is its own task, with a # that no caller's key has.
+        return grant.object("task").string("key").filter(key -> !key.contains("#"));
     }
 
     @Override
     public String payloadJson() {
-        return grant.object("task").string("payload").orElse("null");
+        return taskKey().flatMap(key -> grant.object("task").string("payload")).orElse("null");
+    }
+
+    @Override
+    public Optional<String> itemJson() {
+        return grant.object("item").string("value");
+    }
+
+    @Override
+    public OptionalInt itemIndex() {
+        return grant.object("item").integer("index").stream()
+                .mapToInt(Math::toIntExact)
+                .findAny();
+    }
+
+    @Override
+    public Path workspace() {
+        return workspace.orElseGet(JobRun.super::workspace);
+    }
+
+    @Override
+    public List<String> failedSteps() {
+        return grant.object("parent_states").asMap().entrySet().stream()
+                .filter(parent -> "failed".equals(parent.getValue()))
+                .map(parent -> parent.getKey().replaceFirst("^" + Pattern.quote(prefix), ""))
+                .sorted()
+                .toList();
     }
 
     @Override
@@ -265,12 +321,12 @@ final class ActiveRun implements JobRun {
 
     @Override
     public Map<String, String> parentResult(String parent) {
-        return strings(grant.object("upstream").object(app + "-" + parent));
+        return strings(grant.object("upstream").object(prefix + parent));
     }
 
     @Override
     public Optional<String> parentState(String parent) {
-        return grant.object("parent_states").string(app + "-" + parent);
+        return grant.object("parent_states").string(prefix + parent);
     }
 
     @Override

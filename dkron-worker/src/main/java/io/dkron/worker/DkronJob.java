@@ -9,6 +9,8 @@ import java.lang.annotation.Target;
 /**
  * Declares a job that runs this method, each run on one instance of the application. The method returns
  * {@code void}, takes nothing or a {@link JobRun}, and is neither private nor static. An exception fails the attempt.
+ * Before the {@code JobRun} it may take its {@linkplain #forEach item}, and then, as a step of a {@link DkronPipeline}, the payload
+ * of the pipeline's task. Both are converted as in {@link DkronTask}.
  *
  * <p>An element that has its default is not declared, so people can set that field of the job. With Spring and CDI, texts
  * may contain {@code ${setting}} and {@code ${setting:default}}.
@@ -34,9 +36,24 @@ public @interface DkronJob {
 
     /**
      * The values of its inherited parameters with which it follows its parents, each as {@code name=value}. A name that is
-     * listed several times may have any of these values.
+     * listed several times may have any of these values. {@code name!=value} excludes a value.
      */
     String[] when() default {};
+
+    /**
+     * Runs the method once for each item of a JSON array in a parent's result, written as {@code parent.key}. That job becomes a
+     * parent.
+     */
+    String forEach() default "";
+
+    /** With {@link #forEach}: how many items run at once, as {@link DkronTask#parallel}. */
+    int parallel() default 0;
+
+    /** With {@link #forEach}: the limit of starts, as {@link DkronTask#rate}. */
+    String rate() default "";
+
+    /** For a step of a {@link DkronPipeline}, in place of parents: it runs once at the end if any other step has failed. */
+    boolean onFailure() default false;
 
     /** Whether a failure is tolerated: the followers go on, and the chain run can succeed. */
     boolean allowFailure() default false;

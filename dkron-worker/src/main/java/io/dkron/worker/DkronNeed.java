@@ -18,7 +18,8 @@ public @interface DkronNeed {
 
     /**
      * What its {@linkplain JobRun#result result} must contain, each as {@code key=value}. A key that is listed several times
-     * may have any of these values. With another value this job is not needed, and without the key it fails.
+     * may have any of these values. {@code key!=value} excludes a value. With another value this job is not needed, and
+     * without the key it fails.
      */
     String[] when() default {};
 

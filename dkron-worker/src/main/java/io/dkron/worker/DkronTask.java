@@ -26,6 +26,9 @@ public @interface DkronTask {
     /** The limit of starts in the whole cluster, such as {@code 100/s}, {@code 30/m} or {@code 500/h}. */
     String rate() default "";
 
+    /** How long the key of an ended task stays known, such as {@code 30d}; by default 24 hours. */
+    String remember() default "";
+
     /** Pools of which each run takes one slot, named after the application's name: {@code db} for {@code billing-db}. */
     String[] pools() default {};
 

@@ -21,7 +21,7 @@ import javax.sql.DataSource;
 
 /**
  * Schedules, cancels and finds the tasks of an application's jobs. Thread-safe; create one and share it. With Spring and CDI,
- * inject it. A {@code name} is that of a job without the application's, as in {@link DkronTask#name}.
+ * inject it. A {@code name} is that of a job or pipeline without the application's, as in {@link DkronTask#name}.
  *
  * <p>With an {@linkplain Builder#outbox outbox}, a change is stored, and sent until a server takes it. Without one, it is sent at
  * once and repeated for up to 30 s; then it throws {@link DkronException}. Inside a transaction, a change without an outbox throws
@@ -133,7 +133,8 @@ public final class DkronTasks implements AutoCloseable {
 
     /**
      * Cancels a task, even one that has yet to arrive, or discards a failed one. A running one is interrupted, but may still
-     * succeed. One that has succeeded stays as it is. For 24 hours, only a request that replaces can schedule the key again.
+     * succeed. One that has succeeded stays as it is. While the key is {@linkplain DkronTask#remember known}, only a
+     * request that replaces can schedule it again.
      */
     public void cancel(String name, String key) {
         changes.accept(TaskChange.cancel(checkedName(name), TaskRequest.of(key).key()));
@@ -223,8 +224,10 @@ public final class DkronTasks implements AutoCloseable {
 
     private String toJson(String name, String key, Object payload) {
         PayloadConverter found = LazyConverter.resolve(converter);
-        Optional<Type> declared =
-                declarations.flatMap(jobs -> jobs.payloadType(name)).filter(type -> describes(type, payload));
+        Optional<Type> declared = declarations.stream()
+                .flatMap(jobs -> jobs.payloadTypes(name).stream())
+                .filter(type -> describes(type, payload))
+                .findFirst();
         try {
             return declared.isPresent() ? found.toJson(payload, declared.get()) : found.toJson(payload);
         } catch (Exception e) {

@@ -10,6 +10,7 @@ import io.dkron.worker.internal.WorkerApi;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -64,6 +65,7 @@ public final class DkronWorker implements AutoCloseable {
     private final ExecutorService ownExecutor;
     private final ScheduledThreadPoolExecutor timeouts;
     private final Optional<LogCaptureInterceptor> capture;
+    private final Optional<WorkspaceFolders> workspaces;
     private volatile boolean closed;
 
     private DkronWorker(Builder settings, JobRegistry jobs) {
@@ -73,20 +75,32 @@ public final class DkronWorker implements AutoCloseable {
                 : Optional.of(new LogCaptureInterceptor(settings.captureLevel));
         List<JobInterceptor> logging = Stream.concat(MdcInterceptor.available().stream(), capture.stream())
                 .toList();
-        Map<String, JobHandler> handlers = declarations.stream()
-                .map(JobDeclaration::name)
+        Map<String, JobRegistry.Entry> methods = declarations.stream()
+                .filter(job -> settings.local || !job.isPipeline())
                 .collect(Collectors.toUnmodifiableMap(
-                        name -> name, name -> JobRegistry.intercepted(logging, jobs.handler(name))));
+                        JobDeclaration::name,
+                        job -> new JobRegistry.Entry(job, JobRegistry.intercepted(logging, jobs.handler(job.name())))));
+        workspaces = settings.workspaceDir
+                .filter(directory -> !settings.local)
+                .map(directory -> new WorkspaceFolders(directory, work -> daemon("workspaces", work)));
         String host = host();
         JsonMap registration = JsonMap.of(Map.of("version", settings.version))
                 .with("host", host)
+                .with("pipelines", true)
                 .with(
                         "jobs",
                         declarations.stream()
                                 .map(job -> job.toJson(settings.app))
                                 .toList());
-        if (declarations.stream().anyMatch(JobDeclaration::takesTasks)) {
+        if (declarations.stream().anyMatch(job -> job.has("tasks") || job.has("for_each"))) {
             registration = registration.with("tasks", true);
+        }
+        if (workspaces.isPresent()) {
+            registration = registration.with("workspace_volume", settings.workspaceVolume);
+        } else if (!settings.local && declarations.stream().anyMatch(job -> job.has("workspace"))) {
+            LOG.log(
+                    Level.WARNING,
+                    "this worker runs no step with a workspace; set dkron.workspace-volume and dkron.workspace-dir");
         }
         AtomicInteger count = new AtomicInteger();
 
@@ -99,14 +113,15 @@ public final class DkronWorker implements AutoCloseable {
             jobs.link().runLocally(local);
         }
         table = new RunTable(settings.slots, jobs.limits());
-        poller = new OfferPoller(api, table, registration, handlers.keySet(), jobs.link()::markDeclared);
+        poller = new OfferPoller(api, table, registration, methods.keySet(), jobs.link()::markDeclared, workspaces);
         ownExecutor = Executors.newCachedThreadPool(
                 work -> new RunThread(work, "dkron-worker-run-" + count.incrementAndGet()));
         timeouts = new ScheduledThreadPoolExecutor(1, work -> daemon("timeouts", work));
         timeouts.setRemoveOnCancelPolicy(true);
         Executor executor = settings.executor.orElse(ownExecutor);
         RetryLoop polls = new RetryLoop("contact with Dkron", poller, poller::broken);
-        RunClaimer claimer = new RunClaimer(settings.app, api, table, handlers, jobs::gate, executor, timeouts);
+        RunClaimer claimer =
+                new RunClaimer(settings.app, api, table, methods, jobs::gate, workspaces, executor, timeouts);
         RetryLoop claims = new RetryLoop("a claim", claimer, poller::broken);
         // Its thread ends when idle, so it needs no shutdown.
         Executor refills = settings.executor.isEmpty()
@@ -139,8 +154,8 @@ public final class DkronWorker implements AutoCloseable {
 
     /**
      * A builder with the settings {@code dkron.app}, {@code dkron.servers} and, if they are set, {@code dkron.token}, {@code
-     * dkron.version}, {@code dkron.slots}, {@code dkron.shutdown-timeout}, {@code dkron.capture-logs} and {@code dkron.mode}.
-     * Local mode needs no servers.
+     * dkron.version}, {@code dkron.slots}, {@code dkron.shutdown-timeout}, {@code dkron.capture-logs}, {@code dkron.workspace-volume},
+     * {@code dkron.workspace-dir} and {@code dkron.mode}. Local mode needs no servers.
      *
      * @throws IllegalArgumentException that names each missing or invalid setting
      */
@@ -230,6 +245,7 @@ public final class DkronWorker implements AutoCloseable {
         }
         ownExecutor.shutdown();
         timeouts.shutdownNow();
+        workspaces.ifPresent(WorkspaceFolders::close);
         capture.ifPresent(LogCaptureInterceptor::close);
         if (interrupted) {
             Thread.currentThread().interrupt();
@@ -263,6 +279,8 @@ public final class DkronWorker implements AutoCloseable {
         private Duration shutdownTimeout = Duration.ofSeconds(20);
         private Optional<Executor> executor = Optional.empty();
         private Level captureLevel = Level.OFF;
+        private String workspaceVolume = "";
+        private Optional<Path> workspaceDir = Optional.empty();
         private boolean local;
 
         private Builder(String app, String... servers) {
@@ -329,6 +347,22 @@ public final class DkronWorker implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Lets the worker run steps that have a {@linkplain JobRun#workspace workspace}.
+         *
+         * @param volume the name that all workers and nodes with these files give: up to 63 of {@code a-z 0-9 . -}
+         * @param directory where that volume is mounted, for workspaces alone; it must exist when the worker starts
+         */
+        public Builder workspaces(String volume, Path directory) {
+            if (!volume.matches("[a-z0-9][a-z0-9.-]{0,62}")) {
+                throw new IllegalArgumentException("the name of a volume must be up to 63 of a-z, 0-9, . and -,"
+                        + " beginning with a letter or digit, not \"" + volume + "\"");
+            }
+            workspaceDir = Optional.of(directory);
+            workspaceVolume = volume;
+            return this;
+        }
+
         /** Runs the jobs in this process by their schedules and contacts no server, for development. */
         public Builder local() {
             local = true;
@@ -365,6 +399,7 @@ public final class DkronWorker implements AutoCloseable {
                     .forEach(job -> CronDialects.warning(job).ifPresent(text -> LOG.log(Level.WARNING, text)));
             worker.poller.registerAtStart();
             worker.threads.forEach(Thread::start);
+            worker.workspaces.ifPresent(WorkspaceFolders::start);
             return worker;
         }
     }

@@ -23,16 +23,22 @@ import java.util.function.UnaryOperator;
 /** A method with {@link DkronJob} or {@link DkronTask}, for integrations with frameworks. Immutable. */
 public final class JobMethod {
     private final Method method;
-    private final Optional<PayloadReader> payload;
+    private final Optional<DkronPipeline> pipeline;
 
-    private JobMethod(Method method, PayloadConverter converter) {
+    /** For the parameters before the {@link JobRun}. */
+    private final List<PayloadReader> readers = new ArrayList<>();
+
+    private JobMethod(Method method, Optional<DkronPipeline> pipeline, PayloadConverter converter) {
         List<Type> parameters = List.of(method.getGenericParameterTypes());
-        boolean hasPayload = !parameters.isEmpty() && !parameters.get(0).equals(JobRun.class);
         this.method = method;
-        this.payload = isTask() && hasPayload
-                ? Optional.of(new PayloadReader(parameters.get(0), converter))
-                : Optional.empty();
-        check(parameters.subList(payload.isPresent() ? 1 : 0, parameters.size()));
+        this.pipeline = pipeline;
+        int items = isTask() || method.getAnnotation(DkronJob.class).forEach().isEmpty() ? 0 : 1;
+        int payloads = isTask() || pipeline.isPresent() ? 1 : 0;
+        parameters.stream()
+                .limit(items + payloads)
+                .takeWhile(type -> !type.equals(JobRun.class))
+                .forEach(type -> readers.add(new PayloadReader(type, converter, readers.size() < items)));
+        check(parameters.subList(readers.size(), parameters.size()));
         method.setAccessible(true);
     }
 
@@ -45,10 +51,10 @@ public final class JobMethod {
         } else if (!afterPayload.isEmpty() && !afterPayload.equals(List.of(JobRun.class))) {
             problem = isTask()
                     ? "must take a payload, a JobRun, both in that order, or nothing"
-                    : "must take nothing, or a JobRun";
+                    : "must take nothing, or a JobRun; before that only its item, and the payload of its pipeline's task";
         } else if (method.getReturnType() != void.class) {
             problem = "must return void: the run ends when the method returns";
-        } else if (payload.filter(reader -> hasVariable(reader.type())).isPresent()) {
+        } else if (readers.stream().anyMatch(reader -> hasVariable(reader.type()))) {
             problem = "must declare its payload without type variables, since the JSON names no class";
         }
         if (!problem.isEmpty()) {
@@ -79,8 +85,13 @@ public final class JobMethod {
     public static List<JobMethod> in(Class<?> type) {
         Map<String, Method> bySignature = new LinkedHashMap<>();
         collect(type, bySignature);
+        Optional<DkronPipeline> pipeline = Optional.ofNullable(type.getAnnotation(DkronPipeline.class));
+        if (pipeline.isPresent()
+                && bySignature.values().stream().noneMatch(step -> step.isAnnotationPresent(DkronJob.class))) {
+            throw new IllegalArgumentException("@DkronPipeline " + type.getName() + " needs a method with @DkronJob");
+        }
         return bySignature.values().stream()
-                .map(method -> new JobMethod(method, new LazyConverter(PayloadConverter::detect)))
+                .map(method -> new JobMethod(method, pipeline, new LazyConverter(PayloadConverter::detect)))
                 .toList();
     }
 
@@ -112,7 +123,7 @@ public final class JobMethod {
      */
     public JobMethod withConverter(PayloadConverter converter) {
         try {
-            return payload.isEmpty() ? this : new JobMethod(method, LazyConverter.resolve(converter));
+            return readers.isEmpty() ? this : new JobMethod(method, pipeline, LazyConverter.resolve(converter));
         } catch (IllegalStateException e) {
             throw new IllegalStateException(this + ": " + e.getMessage(), e);
         }
@@ -126,9 +137,14 @@ public final class JobMethod {
      */
     public JobDeclaration declaration(UnaryOperator<String> resolver) {
         try {
-            return isTask()
+            JobDeclaration declaration = isTask()
                     ? declaration(method.getAnnotation(DkronTask.class), resolver)
                     : declaration(method.getAnnotation(DkronJob.class), resolver);
+            return readers.stream()
+                    .filter(reader -> !reader.isItem())
+                    .findAny()
+                    .map(payload -> declaration.withPayloadType(payload.type()))
+                    .orElse(declaration);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(this + ": " + e.getMessage(), e);
         }
@@ -141,9 +157,11 @@ public final class JobMethod {
                 "timeout", job.timeout(),
                 "chain_timeout", job.chainTimeout(),
                 "description", job.description());
+        String name = name(job.name(), resolver);
+        JobDeclaration named = pipeline.map(head -> declaration(head, resolver).step(name))
+                .orElseGet(() -> JobDeclaration.named(name));
         JobDeclaration declaration = declaration(
-                        new Elements(
-                                job.name(), job.fields(), texts, job.retries(), job.onLost(), List.of(job.pools())),
+                        new Elements(named, job.fields(), texts, job.retries(), job.onLost(), List.of(job.pools())),
                         resolver)
                 .withParents(Arrays.stream(job.after()).map(resolver).toArray(String[]::new))
                 .withNeeds(Arrays.stream(job.needs())
@@ -155,29 +173,68 @@ public final class JobMethod {
         if (job.allowFailure()) {
             declaration = declaration.withAllowFailure(true);
         }
+        if (job.onFailure()) {
+            declaration = declaration.withOnFailure(true);
+        }
+        declaration = withItems(declaration, job, resolver);
         return job.overlap() == Overlap.ALLOW ? declaration : declaration.withOverlap(job.overlap());
+    }
+
+    private static JobDeclaration withItems(JobDeclaration declaration, DkronJob job, UnaryOperator<String> resolver) {
+        if (job.forEach().isEmpty() && job.parallel() == 0 && job.rate().isEmpty()) {
+            return declaration;
+        }
+        String[] list = resolver.apply(job.forEach()).split("\\.", -1);
+        if (list.length != 2) {
+            throw new IllegalArgumentException(
+                    "forEach, which parallel and rate need, must be written as parent.key, not \"" + job.forEach()
+                            + "\"");
+        }
+        return withPolicy(declaration.withForEach(list[0], list[1]), job.parallel(), resolver.apply(job.rate()), "");
+    }
+
+    private static JobDeclaration declaration(DkronPipeline head, UnaryOperator<String> resolver) {
+        Map<String, String> texts =
+                Map.of("schedule", head.schedule(), "timezone", head.timezone(), "description", head.description());
+        JobDeclaration named = JobDeclaration.pipeline(resolver.apply(head.name()))
+                .withWorkspace(head.workspace())
+                .withAfterPrevious(head.afterPrevious());
+        JobDeclaration declaration =
+                declaration(new Elements(named, head.fields(), texts, 0, OnLost.WAIT, List.of()), resolver);
+        if (head.tasks() || head.parallel() != 0 || !(head.rate() + head.remember()).isEmpty()) {
+            declaration = withPolicy(
+                    declaration, head.parallel(), resolver.apply(head.rate()), resolver.apply(head.remember()));
+        }
+        return head.overlap() == Overlap.QUEUE ? declaration : declaration.withOverlap(head.overlap());
     }
 
     private static JobNeed need(DkronNeed declared, UnaryOperator<String> resolver) {
         JobNeed need = JobNeed.of(resolver.apply(declared.job())).on(resolver.apply(declared.on()));
-        for (Map.Entry<String, List<String>> entry :
-                valuesByKey(declared.when(), resolver).entrySet()) {
-            need = need.when(entry.getKey(), entry.getValue().toArray(String[]::new));
+        if (declared.when().length > 0) {
+            need = need.with("when", valuesByKey(declared.when(), resolver));
         }
         return declared.optional() ? need.optional() : need;
     }
 
-    private static Map<String, List<String>> valuesByKey(String[] when, UnaryOperator<String> resolver) {
+    private static Map<String, Object> valuesByKey(String[] when, UnaryOperator<String> resolver) {
         Map<String, List<String>> values = new LinkedHashMap<>();
         for (String entry : when) {
             String[] parts = resolver.apply(entry).split("=", 2);
             // "mode = all" would wait for the value " all", and leave the job out without a failure.
-            if (parts.length < 2 || !parts[0].matches("[\\w-]+")) {
-                throw new IllegalArgumentException("when must be written as key=value, not \"" + entry + "\"");
+            if (parts.length < 2 || !parts[0].matches("[\\w-]+!?")) {
+                throw new IllegalArgumentException(
+                        "when must be written as key=value or key!=value, not \"" + entry + "\"");
             }
             values.computeIfAbsent(parts[0], key -> new ArrayList<>()).add(parts[1]);
         }
-        return values;
+        Map<String, Object> conditions = new LinkedHashMap<>();
+        values.forEach((written, list) -> {
+            String key = written.replace("!", "");
+            if (conditions.put(key, key.equals(written) ? list : Map.of("not", list)) != null) {
+                throw new IllegalArgumentException("when has both = and != for " + key + "; keep one of them");
+            }
+        });
+        return conditions;
     }
 
     private JobDeclaration declaration(DkronTask task, UnaryOperator<String> resolver) {
@@ -191,28 +248,41 @@ public final class JobMethod {
                 "retry_max_delay",
                 task.retryMaxDelay());
         JobDeclaration declaration = declaration(
-                new Elements(task.name(), task.fields(), texts, task.retries(), task.onLost(), List.of(task.pools())),
+                new Elements(
+                        JobDeclaration.named(name(task.name(), resolver)),
+                        task.fields(),
+                        texts,
+                        task.retries(),
+                        task.onLost(),
+                        List.of(task.pools())),
                 resolver);
         if (task.retryBackoff() != 0) {
             declaration = declaration.with("retry_backoff", task.retryBackoff());
         }
-        if (payload.isPresent()) {
-            declaration = declaration.withPayloadType(payload.get().type());
-        }
-        JsonMap policy = declaration.fields().object("tasks");
-        if (task.parallel() != 0) {
-            policy = policy.with("parallel", task.parallel());
-        }
-        String rate = resolver.apply(task.rate());
-        return declaration.with("tasks", rate.isEmpty() ? policy : policy.with("rate", rate));
+        return withPolicy(declaration, task.parallel(), resolver.apply(task.rate()), resolver.apply(task.remember()));
     }
 
-    /** What both annotations have. */
-    private record Elements(
-            String name, String fields, Map<String, String> texts, int retries, OnLost onLost, List<String> pools) {}
+    private static JobDeclaration withPolicy(JobDeclaration declaration, int parallel, String rate, String remember) {
+        JsonMap policy = declaration.fields().object("tasks");
+        policy = parallel == 0 ? policy : policy.with("parallel", parallel);
+        policy = rate.isEmpty() ? policy : policy.with("rate", rate);
+        return declaration.with("tasks", remember.isEmpty() ? policy : policy.with("remember", remember));
+    }
 
-    private JobDeclaration declaration(Elements elements, UnaryOperator<String> resolver) {
-        String name = elements.name().isEmpty() ? kebabCase(method.getName()) : resolver.apply(elements.name());
+    /** What the annotations have in common. */
+    private record Elements(
+            JobDeclaration named,
+            String fields,
+            Map<String, String> texts,
+            int retries,
+            OnLost onLost,
+            List<String> pools) {}
+
+    private String name(String element, UnaryOperator<String> resolver) {
+        return element.isEmpty() ? kebabCase(method.getName()) : resolver.apply(element);
+    }
+
+    private static JobDeclaration declaration(Elements elements, UnaryOperator<String> resolver) {
         Map<String, Object> fields = new HashMap<>();
         if (!elements.fields().isBlank()) {
             fields.putAll(JsonMap.parse(resolver.apply(elements.fields())).asMap());
@@ -226,7 +296,7 @@ public final class JobMethod {
         if (elements.retries() != 0) {
             fields.put("retries", elements.retries());
         }
-        JobDeclaration declaration = JobDeclaration.named(name);
+        JobDeclaration declaration = elements.named();
         for (Map.Entry<String, Object> field : fields.entrySet()) {
             declaration = declaration.with(field.getKey(), field.getValue());
         }
@@ -253,7 +323,9 @@ public final class JobMethod {
         }
         Object[] arguments = new Object[method.getParameterCount()];
         Arrays.fill(arguments, run);
-        payload.ifPresent(reader -> arguments[0] = reader.read(run));
+        for (int i = 0; i < readers.size(); i++) {
+            arguments[i] = readers.get(i).read(run);
+        }
         try {
             callable.invoke(target, arguments);
         } catch (InvocationTargetException e) {

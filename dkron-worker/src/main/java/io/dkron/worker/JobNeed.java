@@ -28,7 +28,20 @@ public final class JobNeed {
 
     /** The parent's result must have one of these values for the key. */
     public JobNeed when(String key, String... values) {
-        return new JobNeed(job, keys.with("when", keys.object("when").with(key, List.of(values))));
+        return with("when", keys.object("when").with(key, List.of(values)));
+    }
+
+    /** The parent's result must have the key, with none of these values. */
+    public JobNeed whenNot(String key, String... values) {
+        return with("when", keys.object("when").with(key, Map.of("not", List.of(values))));
+    }
+
+    JobNeed with(String key, Object value) {
+        return new JobNeed(job, keys.with(key, value));
+    }
+
+    JobNeed withPrefix(String prefix) {
+        return new JobNeed(prefix + job, keys);
     }
 
     public JobNeed optional() {

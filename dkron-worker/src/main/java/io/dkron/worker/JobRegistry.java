@@ -13,13 +13,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The jobs of an application. Thread-safe. A worker takes those that were added before it starts. Adding an invalid job, or
  * a name for the second time, throws {@link IllegalArgumentException}.
  */
 public final class JobRegistry {
-    private record Entry(JobDeclaration declaration, JobHandler handler) {}
+    record Entry(JobDeclaration declaration, JobHandler handler) {}
 
     record Limit(int runs, Set<String> names) {}
 
@@ -90,10 +91,30 @@ public final class JobRegistry {
     }
 
     public synchronized JobRegistry add(JobDeclaration job, JobHandler handler) {
-        if (jobs.putIfAbsent(job.name(), new Entry(job, Objects.requireNonNull(handler, "handler"))) != null) {
-            throw new IllegalArgumentException("two jobs are named " + job.name() + "; give one another name");
+        Objects.requireNonNull(handler, "handler");
+        if (job.head().isEmpty() && job.has("pipeline")) {
+            throw new IllegalArgumentException(
+                    "job " + job.name() + ": a pipeline has no handler; add what JobDeclaration.step makes of it");
         }
+        checkUnused(job.name());
+        job.head().ifPresent(this::addPipeline);
+        jobs.put(job.name(), new Entry(job, handler));
         return this;
+    }
+
+    /** Its handler is only called without a server. */
+    private void addPipeline(JobDeclaration head) {
+        Entry known = jobs.get(head.name());
+        if (known == null || !known.declaration().toJson("").equals(head.toJson(""))) {
+            checkUnused(head.name());
+            jobs.put(head.name(), new Entry(head, run -> {}));
+        }
+    }
+
+    private void checkUnused(String name) {
+        if (jobs.containsKey(name)) {
+            throw new IllegalArgumentException("two jobs are named " + name + "; give one another name");
+        }
     }
 
     /** Adds a job that takes tasks, and declares nothing else. */
@@ -106,17 +127,39 @@ public final class JobRegistry {
      *
      * @throws IllegalStateException if the application has no JSON library
      */
-    @SuppressWarnings("unchecked") // Class.cast would refuse the boxed value of a primitive type
     public <T> JobRegistry addTask(JobDeclaration job, Class<T> payloadType, TaskHandler<T> handler) {
-        Objects.requireNonNull(handler, "handler");
-        PayloadReader reader = new PayloadReader(payloadType, LazyConverter.resolve(converter));
         JobDeclaration task = job.takesTasks() ? job : job.with("tasks", Map.of());
-        return add(task.withPayloadType(payloadType), run -> handler.run((T) reader.read(run), run));
+        return add(task.withPayloadType(payloadType), reading(payloadType, false, handler));
     }
 
-    synchronized Optional<Type> payloadType(String name) {
-        return Optional.ofNullable(jobs.get(name))
-                .flatMap(entry -> entry.declaration().payloadType());
+    /** Like {@link #addTask}, for a {@linkplain JobDeclaration#step step} that reads the payload of its pipeline's task. */
+    public <T> JobRegistry addStep(JobDeclaration step, Class<T> payloadType, TaskHandler<T> handler) {
+        return add(step.withPayloadType(payloadType), reading(payloadType, false, handler));
+    }
+
+    /** Like {@link #addTask}, for a job {@linkplain JobDeclaration#withForEach with items}. The handler gets one at a time. */
+    public <T> JobRegistry addForEach(JobDeclaration job, Class<T> itemType, TaskHandler<T> handler) {
+        if (!job.has("for_each")) {
+            throw new IllegalArgumentException("job " + job.name() + " has no items; declare them with withForEach");
+        }
+        return add(job, reading(itemType, true, handler));
+    }
+
+    @SuppressWarnings("unchecked") // Class.cast would refuse the boxed value of a primitive type
+    private <T> JobHandler reading(Class<T> type, boolean isItem, TaskHandler<T> handler) {
+        Objects.requireNonNull(handler, "handler");
+        PayloadReader reader = new PayloadReader(type, LazyConverter.resolve(converter), isItem);
+        return run -> handler.run((T) reader.read(run), run);
+    }
+
+    /** That of the job, or those of the pipeline's steps. */
+    synchronized List<Type> payloadTypes(String name) {
+        Entry entry = jobs.get(name);
+        Stream<Entry> readers = entry != null && entry.declaration().isPipeline()
+                ? jobs.values().stream()
+                        .filter(step -> step.declaration().parentPrefix().equals(name + "-"))
+                : Stream.ofNullable(entry);
+        return readers.flatMap(job -> job.declaration().payloadType().stream()).toList();
     }
 
     /** Adds the methods of this object that have {@link DkronJob} or {@link DkronTask}; there must be one. */
@@ -134,14 +177,22 @@ public final class JobRegistry {
     }
 
     /**
-     * All declarations, by name.
+     * All declarations, by name, with the pipelines and the parents that are implied.
      *
-     * @throws IllegalArgumentException if one has a parent that was not added
+     * @throws IllegalArgumentException if one has a parent that was not added, or does not fit its pipeline
      */
     public synchronized List<JobDeclaration> declarations() {
-        List<JobDeclaration> all =
+        List<JobDeclaration> added =
                 jobs.values().stream().map(Entry::declaration).toList();
+        List<JobDeclaration> all =
+                added.stream().map(job -> job.linkedTo(added)).toList();
         for (JobDeclaration job : all) {
+            if (job.payloadType().isPresent()
+                    && !job.takesTasks()
+                    && job.head().filter(JobDeclaration::takesTasks).isEmpty()) {
+                throw new IllegalArgumentException(
+                        "job " + job.name() + " takes a payload, but is no step of a pipeline that takes tasks");
+            }
             for (String parent : job.allNeeds().map(JobNeed::job).toList()) {
                 if (!jobs.containsKey(parent)) {
                     throw new IllegalArgumentException(
@@ -162,7 +213,7 @@ public final class JobRegistry {
         if (entry == null) {
             throw new IllegalArgumentException("no job is named " + name + "; the jobs are " + jobs.keySet());
         }
-        return intercepted(interceptors, entry.handler());
+        return entry.declaration().isPipeline() ? entry.handler() : intercepted(interceptors, entry.handler());
     }
 
     static JobHandler intercepted(List<JobInterceptor> interceptors, JobHandler handler) {

@@ -1,11 +1,15 @@
 package io.dkron.worker;
 
+import io.dkron.client.JsonMap;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * One attempt of a job. Thread-safe, and no method waits for the network. Later versions may add methods, so implement it
@@ -41,7 +45,7 @@ public interface JobRun {
         return Map.of();
     }
 
-    /** The key of the task that this run is an attempt of; empty for any other run. */
+    /** The key of the task that this run is an attempt of, or that its pipeline runs for; empty for any other run. */
     default Optional<String> taskKey() {
         return Optional.empty();
     }
@@ -49,6 +53,25 @@ public interface JobRun {
     /** The task's payload as JSON text: {@code "null"} if it has none, or if this run is no task. */
     default String payloadJson() {
         return "null";
+    }
+
+    /** The {@linkplain DkronJob#forEach item} as JSON text; empty if this run has none. */
+    default Optional<String> itemJson() {
+        return Optional.empty();
+    }
+
+    /** The item's position in its list, from 0; empty if this run has none. */
+    default OptionalInt itemIndex() {
+        return OptionalInt.empty();
+    }
+
+    /**
+     * The folder that the steps of this chain run share.
+     *
+     * @throws IllegalStateException if its pipeline declares no {@linkplain DkronPipeline#workspace workspace}
+     */
+    default Path workspace() {
+        throw new IllegalStateException("job " + job() + " has no workspace; declare one for its pipeline");
     }
 
     /** The values of the job's parameters, with defaults. */
@@ -60,6 +83,27 @@ public interface JobRun {
      * @param parent its name as in {@link DkronJob#after}
      */
     Map<String, String> parentResult(String parent);
+
+    /**
+     * The results of a parent's items, in the order of their list. That of an item that did not succeed is {@code null}.
+     *
+     * @param parent its name as in {@link DkronJob#after}
+     * @throws IllegalStateException if that job is no parent, or has run no items
+     */
+    @SuppressWarnings("unchecked") // the server writes objects of strings
+    default List<Map<String, String>> itemResults(String parent) {
+        String results = parentResult(parent).get("items");
+        if (results != null
+                && JsonMap.parse("{\"items\":" + results + "}").asMap().get("items") instanceof List<?> list) {
+            return (List<Map<String, String>>) list;
+        }
+        throw new IllegalStateException("job " + job() + " has no results of items from a parent " + parent);
+    }
+
+    /** The parents that have failed, named as in {@link DkronJob#after}; with {@link DkronJob#onFailure}, all such steps. */
+    default List<String> failedSteps() {
+        return List.of();
+    }
 
     /**
      * The state of a direct parent when this run was accepted: {@code success}, {@code failed}, {@code tolerated},
@@ -98,7 +142,7 @@ public interface JobRun {
      *
      * @param key up to 128 letters, digits and {@code _}, not beginning with a digit
      * @throws IllegalArgumentException for another key, one that differs from an earlier key only in case, a value that is null or
-     *     contains NUL, or if the result would exceed 32 KiB (4 KiB as JSON for a task). It fails the run without a retry
+     *     contains NUL, or if the result would exceed 32 KiB (4 KiB as JSON for a task or item). It fails the run without a retry
      */
     void result(String key, String value);
 

@@ -20,18 +20,26 @@ final class OfferPoller implements RetryLoop.Step {
     private final JsonMap registration;
     private final Set<String> methods;
     private final Runnable onRegistration;
+    private final Optional<WorkspaceFolders> workspaces;
 
     private volatile Status status = Status.DISCONNECTED;
     private volatile Throwable problem;
     private volatile Thread polling;
     private boolean registered;
 
-    OfferPoller(WorkerApi api, RunTable table, JsonMap registration, Set<String> methods, Runnable onRegistration) {
+    OfferPoller(
+            WorkerApi api,
+            RunTable table,
+            JsonMap registration,
+            Set<String> methods,
+            Runnable onRegistration,
+            Optional<WorkspaceFolders> workspaces) {
         this.api = api;
         this.table = table;
         this.registration = registration;
         this.methods = methods;
         this.onRegistration = onRegistration;
+        this.workspaces = workspaces;
     }
 
     /** The first registration. Throws only if a server refuses it; after other failures the thread repeats it. */
@@ -90,6 +98,7 @@ final class OfferPoller implements RetryLoop.Step {
                 .filter(offer -> methods.contains(offer.string("method").orElse("")))
                 .toList());
         response.strings("cancel").forEach(table::cancel);
+        workspaces.ifPresent(folders -> response.strings("delete_workspaces").forEach(folders::deleteSoon));
         if (offers.isEmpty()) {
             Thread.sleep(IDLE_PAUSE_MS); // a server or proxy that holds no poll must not make this a busy loop
         }

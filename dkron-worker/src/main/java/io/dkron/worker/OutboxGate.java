@@ -27,9 +27,10 @@ record OutboxGate(OutboxTable table, DataSource database, HttpTaskApi api, Runna
     /**
      * Waits until the run may begin, or has ended. After some seconds it gives the run back, so that its slot is free for others.
      *
+     * @param name of the job or pipeline that has the task
      * @return how the run ends instead of beginning
      */
-    Optional<Verdict> await(ActiveRun run) {
+    Optional<Verdict> await(ActiveRun run, String name) {
         String key = run.taskKey().orElseThrow();
         long deadline = System.nanoTime() + MAX_HOLD.toNanos();
         for (long pauseMs = FIRST_PAUSE.toMillis();
@@ -37,8 +38,8 @@ record OutboxGate(OutboxTable table, DataSource database, HttpTaskApi api, Runna
                 pauseMs = Math.min(2 * pauseMs, MAX_PAUSE.toMillis())) {
             String obstacle = "a change of the task waits in dkron_outbox";
             try {
-                if (!isOverridden(run.method(), key)) {
-                    return verdictFor(api.readConsistently(run.method(), key));
+                if (!isOverridden(name, key)) {
+                    return verdictFor(api.readConsistently(name, key));
                 }
                 wakeRelay.run();
             } catch (SQLException | DkronException e) {

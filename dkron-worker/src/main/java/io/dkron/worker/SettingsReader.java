@@ -2,6 +2,7 @@ package io.dkron.worker;
 
 import io.dkron.client.DkronClient;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ final class SettingsReader {
     private final List<String> problems = new ArrayList<>();
     private String app = "app"; // stand-ins, so that the other settings can be checked too
     private String servers = "http://localhost";
+    private Path workspaceDir = Path.of("");
     private boolean local;
 
     SettingsReader(Function<String, Optional<String>> settings) {
@@ -37,6 +39,10 @@ final class SettingsReader {
         optional("dkron.slots", value -> builder.slots(number(value)));
         optional("dkron.shutdown-timeout", value -> builder.shutdownTimeout(duration(value)));
         optional("dkron.capture-logs", value -> builder.captureLogs(level(value)));
+        if (isSet("dkron.workspace-volume") || isSet("dkron.workspace-dir")) {
+            required("dkron.workspace-dir", "/mnt/scratch", value -> workspaceDir = Path.of(value));
+            required("dkron.workspace-volume", "scratch", value -> builder.workspaces(value, workspaceDir));
+        }
         throwProblems();
         return local ? builder.local() : builder;
     }
@@ -93,6 +99,10 @@ final class SettingsReader {
                 throw new IllegalArgumentException(
                         "must be off, error, warn, info, debug or trace, not \"" + text + "\"");
         };
+    }
+
+    private boolean isSet(String key) {
+        return optional(key, value -> {});
     }
 
     private void required(String key, String example, Consumer<String> setter) {

@@ -8,6 +8,7 @@ record Verdict(String state, String reason, String error, RetryHint retry) {
     static final Verdict CANCELLED = new Verdict("cancelled", "", "");
     static final Verdict TIMEOUT = new Verdict("failed", "timeout", "the method exceeded its timeout");
     static final Verdict SHUTDOWN = new Verdict("failed", "node-stopped", "the worker shut down");
+    static final Verdict WORKSPACE_GONE = failed("the method was not called: its workspace is gone");
 
     // For failures that cannot be described, as while the heap is full.
     static final Verdict FAILED = failed("the method failed");

@@ -44,6 +44,7 @@ final class FakeDkron implements AutoCloseable {
     private final Map<String, String> tokens = new HashMap<>();
     private final Map<String, JsonMap> ends = new HashMap<>();
     private final List<String> cancelled = new ArrayList<>();
+    private final List<String> obsoleteWorkspaces = new ArrayList<>();
     private BiFunction<String, JsonMap, Integer> faults = (route, body) -> NO_FAULT;
     private final List<JsonMap> backlog = new ArrayList<>();
     private final Map<String, List<JsonMap>> refilled = new HashMap<>();
@@ -97,6 +98,10 @@ final class FakeDkron implements AutoCloseable {
 
     synchronized void claimElsewhere(String id) {
         tokens.put(id, "another worker's");
+    }
+
+    synchronized void deleteWorkspace(String id) {
+        obsoleteWorkspaces.add(id);
     }
 
     synchronized void cancel(String id) {
@@ -194,7 +199,14 @@ final class FakeDkron implements AutoCloseable {
 
     private Map<String, ?> carryOut(String route, JsonMap body) {
         return switch (route) {
-            case "poll" -> Map.of("offers", List.copyOf(runs.values()), "cancel", List.copyOf(cancelled));
+            case "poll" ->
+                Map.of(
+                        "offers",
+                        List.copyOf(runs.values()),
+                        "cancel",
+                        List.copyOf(cancelled),
+                        "delete_workspaces",
+                        List.copyOf(obsoleteWorkspaces));
             case "claims" -> Map.of("granted", grant(body.string("token").orElseThrow(), body.strings("runs")));
             case "reports" -> report(body);
             default -> {

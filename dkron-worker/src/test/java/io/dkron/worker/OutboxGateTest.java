@@ -21,6 +21,9 @@ class OutboxGateTest extends OutboxFixture {
     @BeforeEach
     void startWorker() {
         dkron.showTasksAs("{\"state\":\"running\"}");
+        JobDeclaration orders = JobDeclaration.pipeline("orders").withTasks(1);
+        jobs.addStep(orders.step("first"), Integer.class, (number, run) -> calls.add(number))
+                .add(orders.step("second").withParents("first"), run -> {});
         worker = settings.start(jobs.addTask("remind", Integer.class, (number, run) -> calls.add(number)));
     }
 
@@ -59,6 +62,25 @@ class OutboxGateTest extends OutboxFixture {
 
         assertThat(run("1", GRANT).string("state")).contains("cancelled");
         assertThat(calls).isEmpty();
+    }
+
+    @Test
+    void aPipelinesTaskWithASuccessorDoesNotBeginButGoesOnOnceBegun() throws SQLException {
+        tasks.schedule("orders", "a", 1);
+        commitAndAwaitAPass("sent");
+        dkron.showTasksAs("{\"state\":\"running\",\"successor_at\":\"2030-01-01T00:00:00Z\"}");
+
+        dkron.offer("1", "orders-first", GRANT.with("chain_run", "c").toString());
+        dkron.offer("2", "orders-second", GRANT.with("chain_run", "c").toString());
+
+        assertThat(dkron.awaitEnd("1").string("state")).contains("cancelled");
+        assertThat(dkron.awaitEnd("2").string("state")).contains("success");
+        assertThat(calls).isEmpty();
+        assertThat(dkron.taskCalls())
+                .map(FakeDkron.TaskCall::call)
+                .filteredOn(call -> call.startsWith("GET"))
+                .containsExactly("GET billing-orders/a");
+        assertThat(dkron.taskChanges()).singleElement().asString().contains("billing-orders");
     }
 
     @Test

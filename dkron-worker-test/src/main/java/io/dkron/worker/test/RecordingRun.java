@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -74,15 +75,25 @@ final class RecordingRun implements JobRun {
 
     @Override
     public Map<String, String> parentResult(String parent) {
-        return Optional.ofNullable(input.parents().get(parent))
+        return Optional.ofNullable(input.parents().get(input.declaration().parentPrefix() + parent))
                 .map(StepEnd::result)
                 .orElse(Map.of());
     }
 
     @Override
     public Optional<String> parentState(String parent) {
-        return Optional.ofNullable(input.parents().get(parent))
+        return Optional.ofNullable(input.parents().get(input.declaration().parentPrefix() + parent))
                 .map(end -> end.state().text());
+    }
+
+    @Override
+    public List<String> failedSteps() {
+        return input.parents().entrySet().stream()
+                .filter(parent -> parent.getValue().state() == StepEnd.State.FAILED)
+                .map(parent -> parent.getKey()
+                        .substring(input.declaration().parentPrefix().length()))
+                .sorted()
+                .toList();
     }
 
     @Override

@@ -24,6 +24,9 @@ import java.util.stream.Stream;
  * a failed attempt. Methods and the pauses between attempts take no time on the clock. Other fields, such as calendars and
  * timeouts, have no effect.
  *
+ * <p>A pipeline has no attempts of its own. {@code for_each}, workspaces, {@code after_previous} and the tasks of pipelines need a
+ * server: such a step gets a failed attempt, and a call that asks for one throws {@link IllegalArgumentException}.
+ *
  * <p>It also runs the tasks of {@link #tasks}, and of the {@link DkronTasks} that Spring and CDI inject with {@code
  * dkron.enabled=false}. They run when the clock is advanced, if only by zero. A retry waits only for a time that its method asks for.
  */
@@ -117,7 +120,9 @@ public final class TestWorker {
         int number = 0;
         do {
             attempt = attempt(run.declaration().name(), new RecordingRun(run, ++number));
-            attempts.add(attempt);
+            if (!run.declaration().isPipeline()) {
+                attempts.add(attempt);
+            }
         } while (!attempt.isSuccess() && hint(attempt).allowed() && run.retriesAfter(number));
         planner.follow(run, run.end(attempt.isSuccess(), attempt.result()), new RunPlanner.FollowerListener() {
             @Override

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * Judges {@code on}, {@code optional} and {@code when} as a server does for {@code join: all}. Pure.
  *
- * @param ends of all the job's parents
+ * @param ends of all the job's parents, and with {@code on_failure} of the failed steps above them
  */
 record FollowerRule(JobDeclaration job, Map<String, StepEnd> ends) {
     static List<JobNeed> needsOf(JobDeclaration job) {
@@ -22,6 +22,10 @@ record FollowerRule(JobDeclaration job, Map<String, StepEnd> ends) {
 
     /** The state of the job's step if its parents keep it from starting. */
     Optional<State> blocked() {
+        if (job.fields().isTrue("on_failure")) {
+            boolean failed = ends.values().stream().anyMatch(end -> end.state() == State.FAILED);
+            return failed ? Optional.empty() : Optional.of(State.NOT_NEEDED);
+        }
         List<JobNeed> required = needsOf(job).stream()
                 .filter(need ->
                         !(need.fields().isTrue("optional") && endOf(need).isNotNeeded()))
@@ -74,9 +78,12 @@ record FollowerRule(JobDeclaration job, Map<String, StepEnd> ends) {
 
     private static boolean holds(JsonMap when, Map<String, String> values) {
         return when.asMap().entrySet().stream().allMatch(entry -> {
-            List<?> allowed = entry.getValue() instanceof List<?> list ? list : List.of(entry.getValue());
+            Object not = when.object(entry.getKey()).asMap().get("not");
+            Object named = not == null ? entry.getValue() : not;
+            List<?> listed = named instanceof List<?> list ? list : List.of(named);
             return !values.containsKey(entry.getKey())
-                    || allowed.stream().map(String::valueOf).anyMatch(values.get(entry.getKey())::equals);
+                    || listed.stream().map(String::valueOf).anyMatch(values.get(entry.getKey())::equals)
+                            == (not == null);
         });
     }
 }

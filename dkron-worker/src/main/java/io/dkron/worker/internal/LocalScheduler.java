@@ -44,6 +44,8 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
             "when",
             "allow_failure",
             "tasks",
+            "pipeline",
+            "on_failure",
             "displayname",
             "description",
             "links",
@@ -115,13 +117,18 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
         for (JobDeclaration job : jobs) {
             Set<String> ignored = new TreeSet<>(job.fields().asMap().keySet());
             ignored.removeAll(SUPPORTED);
+            if (job.isPipeline()) { // here its run ends before its steps begin
+                ignored.add("overlap");
+            }
             if (!job.pools().isEmpty()) {
                 ignored.add("pools");
             }
             job.fields().object("tasks").asMap().keySet().stream()
-                    .filter(key -> !key.equals("parallel"))
+                    .filter(key -> !key.equals("parallel") && !key.equals("remember"))
                     .forEach(key -> ignored.add("tasks." + key));
-            if (!ignored.isEmpty()) {
+            Optional<String> refusal = RunPlanner.refusal(job);
+            refusal.ifPresent(problems::add);
+            if (refusal.isEmpty() && !ignored.isEmpty()) {
                 problems.add("local mode ignores " + String.join(", ", ignored) + " of job " + job.name());
             }
         }

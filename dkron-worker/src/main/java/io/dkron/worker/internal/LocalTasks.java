@@ -3,6 +3,7 @@ package io.dkron.worker.internal;
 import io.dkron.client.JsonMap;
 import io.dkron.client.Task;
 import io.dkron.client.TaskRequest;
+import io.dkron.core.time.GoDuration;
 import io.dkron.worker.JobDeclaration;
 import java.time.Clock;
 import java.time.Duration;
@@ -87,6 +88,10 @@ public final class LocalTasks implements TaskApi {
         if (!job.takesTasks()) {
             throw new IllegalArgumentException("job " + job.name() + " takes no tasks; declare it with @DkronTask");
         }
+        if (job.isPipeline()) {
+            throw new IllegalArgumentException("the tasks of the pipeline " + job.name()
+                    + " need a server: local mode and TestWorker do not run them");
+        }
         Instant now = clock.instant();
         List<String> id = List.of(change.name(), change.key());
         forgetExpired();
@@ -141,9 +146,22 @@ public final class LocalTasks implements TaskApi {
 
     private void forgetExpired() {
         Instant now = clock.instant();
-        tasks.values()
-                .removeIf(entry ->
-                        !entry.isOpen() && entry.state != State.FAILED && now.isAfter(entry.time.plus(KEY_RETENTION)));
+        tasks.entrySet()
+                .removeIf(task -> !task.getValue().isOpen()
+                        && task.getValue().state != State.FAILED
+                        && now.isAfter(task.getValue()
+                                .time
+                                .plus(retention(task.getKey().get(0)))));
+    }
+
+    private Duration retention(String job) {
+        return planner.declared(job)
+                .fields()
+                .object("tasks")
+                .string("remember")
+                .map(GoDuration::daysAsHours)
+                .flatMap(GoDuration::parse)
+                .orElse(KEY_RETENTION);
     }
 
     @Override

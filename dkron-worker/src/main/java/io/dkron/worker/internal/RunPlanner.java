@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Decides without a server which runs are due, which follow them, and with what input. Runs nothing. Not thread-safe. */
 public final class RunPlanner {
@@ -103,8 +104,11 @@ public final class RunPlanner {
         times.get(name).nextAfterRun(clock.instant()).ifPresent(next -> due.put(name, next));
     }
 
-    /** @throws IllegalArgumentException if the job or one of the parameters is not declared */
+    /** @throws IllegalArgumentException if the job or one of the parameters is not declared, or the job needs a server */
     public PlannedRun manual(String name, Map<String, String> params) {
+        refusal(declared(name)).ifPresent(reason -> {
+            throw new IllegalArgumentException(reason);
+        });
         return root(declared(name), clock.instant(), params, Optional.empty());
     }
 
@@ -173,6 +177,13 @@ public final class RunPlanner {
             }
             ends.put(parent, end);
         }
+        if (job.fields().isTrue("on_failure")) {
+            chain.ends().forEach((step, end) -> {
+                if (end.state() == State.FAILED && step.startsWith(job.parentPrefix())) {
+                    ends.put(step, end);
+                }
+            });
+        }
         return Optional.of(ends);
     }
 
@@ -195,8 +206,22 @@ public final class RunPlanner {
         if (!rule.isNeeded(run.params())) {
             return Optional.of(State.NOT_NEEDED);
         }
+        Optional<String> refusal = refusal(job).or(() -> refusal(jobs.get(chain.root())));
+        if (refusal.isPresent()) {
+            listener.fail(run, refusal.get());
+            return Optional.of(State.FAILED);
+        }
         listener.start(run);
         return Optional.empty();
+    }
+
+    /** Why the job cannot run here; usually empty. */
+    static Optional<String> refusal(JobDeclaration job) {
+        return Stream.of("for_each", "workspace", "after_previous")
+                .filter(job.fields().asMap()::containsKey)
+                .findFirst()
+                .map(field -> "job " + job.name() + " has " + field
+                        + ", which needs a server: local mode and TestWorker do not run it");
     }
 
     private PlannedRun follower(JobDeclaration job, LocalChainRun chain, Map<String, StepEnd> parents) {
