@@ -49,10 +49,19 @@ paths:
                     required: [name]
                     properties:
                       name: {type: string, description: the method}
+                      pipeline:
+                        type: string
+                        description: its own name for the head of a pipeline; for a step, what its name has before a -
                   description: 'declarations: the method and fields of a job'
                 tasks:
                   type: boolean
                   description: whether the worker hands the payloads of tasks to its methods; otherwise it is offered no task
+                pipelines:
+                  type: boolean
+                  description: whether it knows items, workspaces and the tasks of pipelines; otherwise it is offered none
+                workspace_volume:
+                  type: string
+                  description: the shared volume on which it keeps workspaces; otherwise it is offered no step that has one
       responses:
         '200':
           description: OK
@@ -105,6 +114,10 @@ paths:
                 properties:
                   offers: {type: array, items: {type: object, properties: {id: {type: string}, method: {type: string}}}}
                   cancel: {type: array, items: {type: string}}
+                  delete_workspaces:
+                    type: array
+                    items: {type: string}
+                    description: ids of workspaces that are no longer needed; absent if there is none
         default: {$ref: '#/components/responses/Problem'}
 
   /v1/apps/{app}/workers/{id}/claims:
@@ -171,6 +184,9 @@ paths:
                       retry: {type: boolean, description: 'of failed: false if a retry is pointless'}
                       retry_at: {type: string, format: date-time, description: 'of failed: when to retry'}
                       begun: {type: boolean, description: 'of failed: false if the method was not called'}
+                      workspace_gone:
+                        type: boolean
+                        description: 'of failed: the method was not called, since the folder of its workspace is missing'
                       logs_captured:
                         type: boolean
                         description: false if the worker does not send the method's log as output
@@ -276,10 +292,22 @@ components:
         parent_states:
           type: object
           additionalProperties: {type: string}
-          description: the state of each direct parent, by job; absent if there is none
+          description: the state of each direct parent, and with on_failure of each failed step, by job; absent if there is none
         task:
           type: object
           properties:
             key: {type: string}
             payload: {type: string, description: JSON as text; the text null if there is none}
-          description: only for the run of a task
+          description: only for a task, for the steps of a pipeline's task, and for an item
+        item:
+          type: object
+          properties:
+            index: {type: integer, description: 'its position in the list, from 0'}
+            value: {type: string, description: JSON as text}
+          description: only for an item of a job with for_each
+        workspace:
+          type: object
+          properties:
+            id: {type: string, description: the name of its folder}
+            new: {type: boolean, description: whether the folder is created if it is missing}
+          description: only for a step with a workspace
