@@ -23,7 +23,7 @@ import java.util.TreeMap;
  * @param joined the ends from other chain runs that it started with, for a resume
  * @param followersDue it has ended, but not all of its followers have been judged yet (protocol P31)
  * @param unit the job's work; empty until it is stored, and if an older version stored it
- * @param earlier the end of its last run with items, with that run's group, if that did not succeed. Its next run goes on from there
+ * @param earlier the end of its last run with items,  if that did not succeed. Its next run goes on from there
  * @param workspace for a head, the {@link Workspace#place} of its steps' folder; empty until one of them has started
  */
 public record ChainStep(
@@ -162,7 +162,7 @@ public record ChainStep(
         if (status.items().isEmpty()) {
             return earlier;
         }
-        return run.filter(any -> state() != StepState.SUCCESS).map(own -> status.withGroup(own.group()));
+        return state() == StepState.SUCCESS ? Optional.empty() : Optional.of(status);
     }
 
     /** In that state, without a run. */

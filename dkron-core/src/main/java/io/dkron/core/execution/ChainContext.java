@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * @param task the task that its chain run works for
  * @param workspace it is set when the run starts, since only then is its place known
  * @param items the list of a step with {@code for_each}, as its parent wrote it
+ * @param itemSource for such a step, a digest of its parents' runs
  */
 public record ChainContext(
         Optional<Instant> previous,
@@ -29,14 +30,16 @@ public record ChainContext(
         Optional<Instant> deadline,
         Optional<TaskInput> task,
         Optional<Workspace> workspace,
-        Optional<String> items) {
+        Optional<String> items,
+        String itemSource) {
     public static final ChainContext NONE = new ChainContext(
             Optional.empty(),
             Collections.emptySortedMap(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            "");
 
     /** The leader stops a run at its deadline. Its node or worker does so this much later, in case no leader can. */
     private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(10);
@@ -46,27 +49,31 @@ public record ChainContext(
     }
 
     public ChainContext withPrevious(Optional<Instant> value) {
-        return new ChainContext(value, parents, deadline, task, workspace, items);
+        return new ChainContext(value, parents, deadline, task, workspace, items, itemSource);
     }
 
     public ChainContext withParents(SortedMap<String, String> value) {
-        return new ChainContext(previous, value, deadline, task, workspace, items);
+        return new ChainContext(previous, value, deadline, task, workspace, items, itemSource);
     }
 
     public ChainContext withDeadline(Optional<Instant> value) {
-        return new ChainContext(previous, parents, value, task, workspace, items);
+        return new ChainContext(previous, parents, value, task, workspace, items, itemSource);
     }
 
     public ChainContext withTask(Optional<TaskInput> value) {
-        return new ChainContext(previous, parents, deadline, value, workspace, items);
+        return new ChainContext(previous, parents, deadline, value, workspace, items, itemSource);
     }
 
     public ChainContext withWorkspace(Workspace value) {
-        return new ChainContext(previous, parents, deadline, task, Optional.of(value), items);
+        return new ChainContext(previous, parents, deadline, task, Optional.of(value), items, itemSource);
     }
 
     public ChainContext withItems(Optional<String> value) {
-        return new ChainContext(previous, parents, deadline, task, workspace, value);
+        return new ChainContext(previous, parents, deadline, task, workspace, value, itemSource);
+    }
+
+    public ChainContext withItemSource(String value) {
+        return new ChainContext(previous, parents, deadline, task, workspace, items, value);
     }
 
     /** The jobs among {@link #parents} whose failure is not tolerated. */
@@ -109,6 +116,9 @@ public record ChainContext(
                 .bool("new", its.isNew())
                 .endObject());
         items.ifPresent(list -> json.text("items", list));
+        if (!itemSource.isEmpty()) {
+            json.text("item_source", itemSource);
+        }
     }
 
     static ChainContext read(JsonFields in) {
@@ -120,6 +130,7 @@ public record ChainContext(
                 in.object("workspace")
                         .map(its -> new Workspace(
                                 Json.text(its, "id"), Json.text(its, "place"), Boolean.TRUE.equals(its.get("new")))),
-                in.raw("items").map(Object::toString));
+                in.raw("items").map(Object::toString),
+                in.text("item_source", ""));
     }
 }

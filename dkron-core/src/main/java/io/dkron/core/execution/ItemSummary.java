@@ -1,5 +1,7 @@
 package io.dkron.core.execution;
 
+import io.dkron.core.job.ForEach;
+import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
@@ -14,9 +16,9 @@ import java.util.TreeMap;
  * How the items of a step have ended. It stays with the step and its outcome, so that a repair repeats only the others.
  *
  * @param undone the positions, from 0, of the items that did not succeed
- * @param list a digest of the list that the positions refer to
+ * @param source digests of the parents' runs and of the list. The positions hold for another run of the step only if it has the same
  */
-public record ItemSummary(int count, List<Integer> undone, String list) {
+public record ItemSummary(int count, List<Integer> undone, String source) {
     /** The key of the step's result: a JSON array with the result of each item, or null. It is absent if that is too large. */
     public static final String RESULTS = "items";
 
@@ -27,8 +29,19 @@ public record ItemSummary(int count, List<Integer> undone, String list) {
         undone = List.copyOf(undone);
     }
 
-    public static String digestOf(String list) {
-        return Digests.hex(list.getBytes(StandardCharsets.UTF_8), 8);
+    /** The {@link #source} of this run of a step. A join can get newer results while it is queued, so the list itself counts too. */
+    public static String sourceOf(Execution run) {
+        ChainContext context = run.input().context();
+        return context.itemSource() + Digests.hex(context.items().orElse("").getBytes(StandardCharsets.UTF_8), 8);
+    }
+
+    /**
+     * What a {@link #source} begins with.
+     *
+     * @param groups the run of each parent, by its name
+     */
+    public static String sourceOf(ForEach list, SortedMap<JobName, Long> groups) {
+        return Digests.hex((list.job() + " " + list.key() + " " + groups).getBytes(StandardCharsets.UTF_8), 8);
     }
 
     /** Empty unless it is the run of such a step, had a valid list, and has ended. */
@@ -39,7 +52,7 @@ public record ItemSummary(int count, List<Integer> undone, String list) {
         return Optional.of(new ItemSummary(
                 Integer.parseInt(run.result().get(COUNT)),
                 positions((List<?>) Json.read(run.result().get(UNDONE))),
-                digestOf(run.input().context().items().orElse(""))));
+                sourceOf(run)));
     }
 
     private static List<Integer> positions(List<?> numbers) {
@@ -66,7 +79,7 @@ public record ItemSummary(int count, List<Integer> undone, String list) {
         json.name("items")
                 .startObject()
                 .number("count", count)
-                .text("list", list)
+                .text("source", source)
                 .name("undone")
                 .value(undone)
                 .endObject();
@@ -77,6 +90,6 @@ public record ItemSummary(int count, List<Integer> undone, String list) {
                 .map(fields -> new ItemSummary(
                         Integer.parseInt(fields.get("count").toString()),
                         positions((List<?>) fields.get("undone")),
-                        Json.text(fields, "list")));
+                        Json.text(fields, "source")));
     }
 }

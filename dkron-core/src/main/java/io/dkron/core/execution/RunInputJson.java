@@ -39,7 +39,8 @@ public final class RunInputJson {
             "deadline",
             "chain_task",
             "workspace",
-            "items");
+            "items",
+            "item_source");
 
     private RunInputJson() {}
 

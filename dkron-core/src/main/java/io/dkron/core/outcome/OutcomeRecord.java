@@ -5,6 +5,7 @@ import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.GroupResult;
@@ -123,7 +124,7 @@ public record OutcomeRecord(
                 Kind.RUN,
                 unit,
                 first.group(),
-                ParentEnd.of(state, last),
+                ParentEnd.of(state, CompositeRun.is(first) ? group : last), // a cancelled step keeps its items
                 lost
                         ? StepReason.of(StepReason.LOST)
                         : decisive.details().isWorkspaceGone()

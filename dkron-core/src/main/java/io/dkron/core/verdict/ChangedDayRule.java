@@ -7,6 +7,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.outcome.DayRecord;
+import io.dkron.core.outcome.OutcomeRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -104,13 +105,19 @@ final class ChangedDayRule {
             causes.add(ChangedDay.Cause.FILES_OVERWRITTEN);
             start.add(first);
         }
-        if (undone.stream()
-                .flatMap(step -> step.run().stream())
-                .anyMatch(run -> run.reason().code().equals(StepReason.WORKSPACE_GONE))) {
+        if (hasLostWorkspace(first, undone)) {
             causes.add(ChangedDay.Cause.WORKSPACE_GONE);
             start.add(first);
         }
         return causes.stream().findFirst().map(cause -> new ChangedDay(first, cause, startable(start), isUnderWay));
+    }
+
+    /** Whether a step has found it gone, and the first job has not begun a new one since. */
+    private static boolean hasLostWorkspace(Verdict first, List<Verdict> undone) {
+        long begun = first.run().map(OutcomeRecord::version).orElse(0L);
+        return undone.stream()
+                .flatMap(step -> step.run().stream())
+                .anyMatch(run -> run.version() > begun && run.reason().code().equals(StepReason.WORKSPACE_GONE));
     }
 
     /** Below a join, the repair may have used the chain run of another first job, which leaves this one's records alone. */

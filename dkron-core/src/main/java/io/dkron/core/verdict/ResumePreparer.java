@@ -279,6 +279,18 @@ public record ResumePreparer(VerdictReader verdicts) {
                                 || (own.group() == run.group() && step.status().countsAsSuccess()))
                         .isEmpty())
                 .map(run -> step.adopting(run.run().orElseThrow().times(), run.end()))
+                .orElseGet(() -> withItemsOfLastRun(step, verdict));
+    }
+
+    /** A chain run that stands in for an expired one goes on with the items that the outcome has as done. */
+    private static ChainStep withItemsOfLastRun(ChainStep step, Optional<Verdict> verdict) {
+        return verdict.flatMap(Verdict::run)
+                .map(OutcomeRecord::end)
+                .filter(end -> end.items().isPresent()
+                        && end.state() != StepState.SUCCESS
+                        && step.run().isEmpty()
+                        && step.earlier().isEmpty())
+                .map(end -> step.withEarlier(Optional.of(end)))
                 .orElse(step);
     }
 

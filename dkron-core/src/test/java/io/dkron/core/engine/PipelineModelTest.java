@@ -26,4 +26,18 @@ class PipelineModelTest {
                 });
         seeds.assertAll();
     }
+
+    @Test
+    void p56ItemsAndTheirFilesSurviveEditsCancellationsFailoversAndRestores() {
+        long first = Long.getLong("dkron.tests.seed", 1);
+        SoftAssertions seeds = new SoftAssertions();
+        LongStream.range(first, first + Integer.getInteger("dkron.model.seeds", 60))
+                .forEach(seed -> {
+                    ItemModel model = new ItemModel(seed);
+                    seeds.assertThatCode(model::run)
+                            .as(() -> "seed " + seed + " after " + String.join("; ", model.log))
+                            .doesNotThrowAnyException();
+                });
+        seeds.assertAll();
+    }
 }

@@ -231,7 +231,8 @@ class ExecutionJsonTest {
                                         time(r),
                                         Optional.of(new TaskInput("order-17", 3, 1, "{}")),
                                         Optional.of(new Workspace("0a-1", "node:a1", true)),
-                                        Optional.of("[1]"))))
+                                        Optional.of("[1]"),
+                                        "5a")))
                         .result(values(r))
                         .build();
     }

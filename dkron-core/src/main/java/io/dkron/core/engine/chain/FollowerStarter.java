@@ -14,6 +14,7 @@ import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.execution.ItemSummary;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
@@ -28,6 +29,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Judges one job of a chain run by its parents, and submits its run if it is to start (protocol P31). */
@@ -243,9 +245,11 @@ record FollowerStarter(
     private boolean start(OpenChainRun chain, JobEntry entry, ChainStep step, PendingRun run, Instant now) {
         Map<JobName, ParentEnd> ends = endsOf(chain, entry, step);
 
+        String itemSource = itemSource(chain, entry, step, ends);
         // Written before the run: a large group is stored in parts, and the step and the join belong to the first.
         chains.record(
-                chain, step.become(StepState.QUEUED, StepReason.NONE).withEarlier(itemsToContinue(chain, step, ends)));
+                chain,
+                step.become(StepState.QUEUED, StepReason.NONE).withEarlier(itemsToContinue(chain, step, itemSource)));
         RunInput plain = inputs.inputOf(chain, entry); // inherits from the ends that the step has joined
         Optional<StepReason> refusal = whyNot(chain, entry, ends, plain, now);
         if (refusal.filter(why -> why.code().equals(StepReason.WHEN)).isPresent()) {
@@ -262,7 +266,8 @@ record FollowerStarter(
                     entry, run.withInput(plain), DropReason.named(refusal.get().code()), now); // so that it is notified
             return false;
         }
-        RunInput input = chain.run().isForTask() ? plain : withWork(chain, entry, step, ends, plain);
+        RunInput input = (chain.run().isForTask() ? plain : withWork(chain, entry, step, ends, plain))
+                .withContext(plain.context().withItemSource(itemSource));
         if (ends.values().stream().anyMatch(end -> end.omitted() == ParentEnd.Omitted.CONFLICT)) {
             admission.drop(entry, run.withInput(input), DropReason.RESULTS_DIFFER, now);
             return false;
@@ -289,12 +294,22 @@ record FollowerStarter(
     }
 
     /** The items that have succeeded stay done, unless a parent has run again since, or a person has asked to repeat the step. */
-    private static Optional<ParentEnd> itemsToContinue(
-            OpenChainRun chain, ChainStep step, Map<JobName, ParentEnd> ends) {
+    private static Optional<ParentEnd> itemsToContinue(OpenChainRun chain, ChainStep step, String source) {
         return step.itemsToContinue()
-                .filter(any -> !chain.run().resume().from().equals(Optional.of(step.job())))
-                .filter(earlier -> withGroups(chain, ends, step).values().stream()
-                        .allMatch(parent -> parent.group() < earlier.group()));
+                .filter(any -> !source.isEmpty() && !chain.run().resume().from().equals(Optional.of(step.job())))
+                .filter(earlier -> earlier.items().orElseThrow().source().startsWith(source));
+    }
+
+    /** Empty unless the job has {@code for_each}. */
+    private static String itemSource(OpenChainRun chain, JobEntry entry, ChainStep step, Map<JobName, ParentEnd> ends) {
+        return entry.definition()
+                .get(JobFields.FOR_EACH)
+                .map(list -> {
+                    SortedMap<JobName, Long> groups = new TreeMap<>();
+                    withGroups(chain, ends, step).forEach((parent, end) -> groups.put(parent, end.group()));
+                    return ItemSummary.sourceOf(list, groups);
+                })
+                .orElse("");
     }
 
     private static Map<JobName, ParentEnd> endsOf(OpenChainRun chain, JobEntry entry, ChainStep step) {

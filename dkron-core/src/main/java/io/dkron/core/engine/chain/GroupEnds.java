@@ -18,7 +18,7 @@ final class GroupEnds {
     static ParentEnd of(RunOutcome.Started outcome) {
         RunGroup group = outcome.group();
         if (outcome.isCancelled()) {
-            ParentEnd end = ParentEnd.of(StepState.CANCELLED, group.lastAttempts());
+            ParentEnd end = ParentEnd.of(StepState.CANCELLED, group.executions());
             return end.items().isPresent() ? end : ParentEnd.of(StepState.CANCELLED);
         }
         StepState state = outcome instanceof RunOutcome.Succeeded ? StepState.SUCCESS : StepState.FAILED;

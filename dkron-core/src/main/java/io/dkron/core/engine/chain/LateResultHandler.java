@@ -28,9 +28,11 @@ record LateResultHandler(Jobs jobs, OpenChainRuns chains) {
         return chain.steps().stream().anyMatch(step -> isUnsettled(step, jobs));
     }
 
+    /** The run of a pipeline's task does not count: it waits for the chain run. */
     static boolean isUnsettled(ChainStep step, Jobs jobs) {
         return step.run()
                 .flatMap(run -> jobs.find(step).map(entry -> entry.groups().get(run.group())))
+                .filter(group -> !group.runClass().retriesAsNewRun())
                 .isPresent();
     }
 

@@ -79,9 +79,13 @@ record WorkspacePlacer(LeaderContext context, Jobs jobs, Members members, Placem
                         RunDetails.NONE));
     }
 
+    /** The items of a step that waits for its parents again may be outdated, and do not count. */
     private boolean hasLeftFiles(ChainStep step, JobName head) {
         boolean hasFinishedWork = step.state() == StepState.SUCCESS
                 || step.itemsToContinue()
+                        .filter(any -> step.run().isPresent()
+                                || step.state() == StepState.QUEUED
+                                || step.state() == StepState.READY)
                         .flatMap(ParentEnd::items)
                         .filter(items -> items.succeeded() > 0)
                         .isPresent();

@@ -65,14 +65,10 @@ final class ItemStep {
                 .withUpstream(own.upstream())
                 .withChain(own.chain())
                 .withAlone(true)
-                .withContext(own.context().withItems(Optional.empty()));
+                .withContext(own.context().withItems(Optional.empty()).withItemSource(""));
         earlier.ifPresent(end -> end.items()
-                .filter(summary -> summary.list().equals(listDigest()))
+                .filter(summary -> summary.source().equals(ItemSummary.sourceOf(run)))
                 .ifPresent(summary -> inherit(summary, end.result().get(ItemSummary.RESULTS))));
-    }
-
-    private String listDigest() {
-        return ItemSummary.digestOf(run.input().context().items().orElseThrow());
     }
 
     private void inherit(ItemSummary summary, String gathered) {
@@ -133,7 +129,7 @@ final class ItemStep {
                 .filter(index -> !inherited.containsKey(index) && success(index).isEmpty())
                 .boxed()
                 .toList();
-        return new ItemSummary(items.size(), undone, listDigest());
+        return new ItemSummary(items.size(), undone, ItemSummary.sourceOf(run));
     }
 
     private Optional<TaskResult> success(int index) {

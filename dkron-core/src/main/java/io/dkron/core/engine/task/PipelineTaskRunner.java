@@ -138,6 +138,7 @@ final class PipelineTaskRunner implements RunListener {
         } else if (attempt.cancelAsked()) {
             for (ChainStep step : steps.get()) {
                 jobs.find(step)
+                        .filter(entry -> !entry.name().equals(attempt.job()))
                         .ifPresent(entry -> jobs.quarantine()
                                 .guard(
                                         entry.name(),
