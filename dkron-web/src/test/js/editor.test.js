@@ -170,3 +170,13 @@ test('a condition has a row for each value, and loses none', () => {
     assert.deepEqual(whenRows({ dry: false }), [['dry', 'false']]);
     assert.equal(whenFrom([['', '']]), undefined);
 });
+
+test('a condition keeps its excluded values, also beside allowed ones', () => {
+    const when = { mode: { not: ['a', 'b'] }, not: ['x'] };
+    const mixed = [['mode', 'a'], ['mode', 'b', 'not']];
+
+    assert.deepEqual(whenFrom(whenRows(when)), when);
+    assert.deepEqual(whenRows(whenFrom(mixed)), mixed);
+    assert.deepEqual(summaryOf({ label: 'Only with parameters', type: 'object', items: { format: 'one-or-many' } }, when),
+        ['Only with parameters: mode!=a|b, not=x']);
+});

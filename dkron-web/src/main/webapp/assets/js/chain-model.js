@@ -4,7 +4,7 @@ import { plain } from './text.js';
 import { say } from './words.js';
 
 /**
- * @typedef {{job: string, on?: string, when?: Record<string, string[]>|null, optional?: boolean}} Need
+ * @typedef {{job: string, on?: string, when?: Record<string, string|string[]|{not: string[]}>|null, optional?: boolean}} Need
  * @typedef {{job: string, parents: string[], jobs: {name: string}[]}} Chain
  */
 
@@ -23,10 +23,14 @@ export function needsOf({ parent_job: parent, needs }) {
     return [...(parent ? [{ job: String(parent) }] : []), ...(Array.isArray(needs) ? needs.filter((need) => need?.job) : [])];
 }
 
-/** One text for each key: mode=new|mixed. @param {Need['when']} when */
+/** One text for each key: mode=new|mixed, or mode!=old. @param {Need['when']} when */
 export function whenTerms(when) {
     const quoted = (/** @type {string} */ value) => (/^[^\s|,"]+$/.test(value) ? value : JSON.stringify(value));
-    return Object.entries(when ?? {}).map(([key, values]) => plain(`${key}=${values.map(quoted).join('|')}`));
+    return Object.entries(when ?? {}).map(([key, values]) => {
+        const negated = typeof values === 'object' && 'not' in values;
+        const listed = [negated ? values.not : values].flat().map((value) => quoted(String(value)));
+        return plain(`${key}${negated ? '!=' : '='}${listed.join('|')}`);
+    });
 }
 
 /** All that differs from a plain "after its success". @param {Need} need @returns {string[]} */

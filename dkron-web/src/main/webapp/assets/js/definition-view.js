@@ -88,8 +88,6 @@ function rowsOf(field, job, schedule) {
             return row(label, bdi(value, { class: 'mono' }), schedule?.description && schedule.description !== value ? bdi(schedule.description, { class: 'muted below' }) : null);
         case 'needs':
             return row(job.parent_job ? label : say('fact.parent'), parentLinks({ needs: value, join: job.join }));
-        case 'when':
-            return row(label, whenTerms(value).map((term) => el('div', {}, bdi(term, { class: 'mono' }))));
         default:
             return row(label, valueNodes(field, value, job.timezone));
     }
@@ -122,6 +120,9 @@ function defaultWords(name, job, schedule) {
 function valueNodes({ format = '', choices, keys, items }, value, zone) {
     if (format in FORMATS) {
         return FORMATS[format](value, zone);
+    }
+    if (items?.format === 'one-or-many') {
+        return whenTerms(value).map((term) => el('div', {}, bdi(term, { class: 'mono' })));
     }
     if (keys) {
         const given = keys.filter(({ name }) => (value[name] ?? '') !== '');

@@ -1,6 +1,6 @@
-// The editor's controls for the conditions of a job: on its parameters, and on each of its parents.
+// The editor's controls for the conditions of a job: on its parameters, on each of its parents, and on its webhook.
 
-import { mapOf } from './definition.js';
+import { isMap, mapOf } from './definition.js';
 import { el } from './dom.js';
 import { rowsField } from './editor-fields.js';
 import { sourceOf } from './editor-pickers.js';
@@ -9,30 +9,50 @@ import { say } from './words.js';
 /** @typedef {import('./editor-controls.js').Request} Request */
 /** @typedef {[job: string, on: string, when?: unknown, optional?: unknown]} NeedRow */
 
+const NOT = 'not';
+
 /**
- * A row for each value, so that values need no separator and may contain anything.
+ * A row for each value, so that values need no separator and may contain anything. That of an excluded value has a third cell.
  * @param {unknown} when
  * @returns {string[][]}
  */
 export function whenRows(when) {
-    return Object.entries(mapOf(when)).flatMap(([key, values]) => [values].flat().map((value) => [key, String(value)]));
+    return Object.entries(mapOf(when)).flatMap(([key, values]) => Object.entries(isMap(values) ? mapOf(values) : { is: values })
+        .flatMap(([kind, listed]) => [listed].flat().map((value) => [key, String(value), ...(kind === NOT ? [NOT] : [])])));
 }
 
-/** The reverse of whenRows; undefined if all rows are empty. @param {string[][]} rows */
+/**
+ * The reverse of whenRows; undefined if all rows are empty. A key with both kinds of rows keeps them all, and the server refuses it.
+ * @param {string[][]} rows
+ */
 export function whenFrom(rows) {
-    /** @type {Map<string, string[]>} */
-    const values = new Map();
-    rows.filter((row) => row.some(Boolean)).forEach(([key, value]) => values.set(key, [...values.get(key) ?? [], value]));
-    return values.size === 0 ? undefined : Object.fromEntries(values);
+    /** @type {Map<string, {is?: string[], not?: string[]}>} */
+    const byKey = new Map();
+    for (const [key, value, negated] of rows.filter((row) => row[0] || row[1])) {
+        const kind = negated ? NOT : 'is';
+        const values = byKey.get(key) ?? {};
+        byKey.set(key, { ...values, [kind]: [...values[kind] ?? [], value] });
+    }
+    return byKey.size === 0 ? undefined : Object.fromEntries([...byKey].map(([key, values]) => [key, values.not ? values : values.is]));
 }
 
-/** @param {Request} request */
+/** @param {string[]} row it is changed in place @param {() => void} changed */
+function negation(row, changed) {
+    const box = el('input', { type: 'checkbox', prop: { checked: row[2] === NOT }, on: { change: () => {
+        row[2] = box.checked ? NOT : '';
+        changed();
+    } } });
+    return el('label', { class: 'choice when-negation' }, box, el('span', {}, say('editor.when.not')));
+}
+
+/** For the job's own conditions, and for those of its webhook. @param {Request} request */
 export function when({ draft, path, about }) {
     return { field: rowsField({
         ...about, help: `${about.help} ${say('editor.when.help')}`, place: path.join('.'), add: say('editor.add'),
-        columns: [{ label: say('editor.column.parameter') }, { label: say('editor.column.value') }],
+        columns: [{ label: say(path[0] === 'hook' ? 'editor.column.key' : 'editor.column.parameter') }, { label: say('editor.column.value') }],
         read: () => whenRows(draft.get(path)),
         write: (rows) => draft.set(path, whenFrom(rows)),
+        below: negation,
     }) };
 }
 
@@ -63,6 +83,7 @@ function needDetails(row, changed) {
             row[2] = whenFrom(rows);
             changed();
         },
+        below: negation,
     });
     result.refresh();
     const optional = el('input', { type: 'checkbox', prop: { checked: row[3] === true }, on: { change: () => {

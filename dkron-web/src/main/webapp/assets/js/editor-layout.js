@@ -1,5 +1,6 @@
 // Decides from the table of job fields which control a field gets, and how a folded section is summarized.
 
+import { whenTerms } from './chain-model.js';
 import { isMap, mapOf } from './definition.js';
 import { SECRET_BY_NAME } from './installed.js';
 import { jobField } from './job-fields.js';
@@ -98,6 +99,9 @@ export function summaryOf(field, value) {
 function valueText(field, kind, value) {
     if (Array.isArray(value)) {
         return value.map((item) => (isMap(item) ? item[field.items?.keys?.[0].name ?? ''] : item)).join(', ');
+    }
+    if (kind === 'when' && isMap(value)) {
+        return Object.entries(value).flatMap(([key, values]) => (SECRET_BY_NAME.test(key) ? key : whenTerms({ [key]: values }))).join(', ');
     }
     if (isMap(value)) {
         return Object.entries(value).map(([key, inner]) => (kind === 'processors' || SECRET_BY_NAME.test(key) ? key : `${key}=${inner}`)).join(', ');

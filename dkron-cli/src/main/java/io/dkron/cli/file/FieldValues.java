@@ -99,6 +99,9 @@ final class FieldValues {
     }
 
     private static Optional<ValueSchema> schemaOf(String key, ValueSchema object) {
+        if (object.format().equals(ValueSchema.CONDITION_VALUES)) {
+            return Optional.of(object); // under not
+        }
         return object.keys().stream()
                 .filter(each -> each.name().equals(key))
                 .map(ValueSchema.Key::schema)

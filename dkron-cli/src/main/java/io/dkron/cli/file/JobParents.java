@@ -53,8 +53,17 @@ public final class JobParents {
     public static Map<String, Object> condition(Map<String, Object> owner) {
         Map<String, Object> when =
                 new TreeMap<>(owner.get("when") instanceof Map ? Json.object(owner.get("when")) : Map.of());
-        when.replaceAll((key, values) -> values instanceof List ? values : List.of(values));
+        when.replaceAll((key, values) -> withLists(values));
         return when;
+    }
+
+    private static Object withLists(Object values) {
+        if (values instanceof Map) {
+            Map<String, Object> negation = new TreeMap<>(Json.object(values));
+            negation.replaceAll((_, listed) -> withLists(listed));
+            return negation;
+        }
+        return values instanceof List ? values : List.of(values);
     }
 
     /** Each parent's name, and its condition unless that is the default: {@code rates (failure)}. */

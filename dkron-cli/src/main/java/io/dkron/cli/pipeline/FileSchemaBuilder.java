@@ -5,6 +5,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.MisfirePolicy;
 import io.dkron.core.job.SafeDefaults;
+import io.dkron.core.job.ValueCondition;
 import io.dkron.core.job.ValueSchema;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonNumber;
@@ -131,8 +132,9 @@ public final class FileSchemaBuilder {
     private Map<String, Object> value(ValueSchema value) {
         Map<String, Object> schema = new TreeMap<>(shape(value));
         value.limits().forEach((keyword, limit) -> schema.put(keyword, new JsonNumber(limit.toString())));
-        if (value.format().equals("one-or-many")) {
-            return anyOf(schema, value(value.items().orElseThrow()));
+        if (value.format().equals(ValueSchema.CONDITION_VALUES)) {
+            Map<String, Object> listed = anyOf(schema, value(value.items().orElseThrow()));
+            return anyOf(listed, object(Map.of(ValueCondition.NOT, listed), ValueCondition.NOT));
         }
         boolean scalar = value.keys().isEmpty() && value.items().isEmpty();
         return inPipeline && scalar && !schema.equals(TEXT) && !schema.equals(SCALAR)

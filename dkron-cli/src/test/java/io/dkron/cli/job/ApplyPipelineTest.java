@@ -293,7 +293,7 @@ class ApplyPipelineTest extends CommandTest {
         String file = file("j.yaml", jobs.formatted("a", false));
         dkron("apply", "-f", file).ends(0);
         assertThat(server.job("b").needs())
-                .anySatisfy(need -> assertThat(need.when().allowed()).containsEntry("z", List.of("007")));
+                .anySatisfy(need -> assertThat(need.when().json()).containsEntry("z", List.of("007")));
         assertThat(dkron("apply", "-f", file).ends(0).out()).contains("b unchanged");
 
         assertThat(dkron("apply", "--dry-run", "-f", file("j.yaml", jobs.formatted("new", false)))

@@ -252,7 +252,7 @@ class RenderCommandTest extends CommandTest {
         assertThat(parents(jobs.get("p-next"))).containsExactly("p-e-a1", "p-e-a2", "p-e-b1", "p-e-b2");
         assertThat(parents(jobs.get("p-e-all"))).containsExactly("p-e-a1", "p-e-a2");
         assertThat(jobs.get("p-e-all").needs())
-                .allSatisfy(need -> assertThat(need.when().allowed()).containsEntry("code", List.of("007")));
+                .allSatisfy(need -> assertThat(need.when().json()).containsEntry("code", List.of("007")));
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.Need;
 import io.dkron.core.job.Overlap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -145,6 +146,23 @@ class StepFeaturesTest extends CommandTest {
                         new Need(new JobName("p-tidy"), Need.Outcome.FAILURE));
         assertThat(server.job("p-tell").get(JobFields.ON_FAILURE)).isTrue();
         assertThat(server.job("p-tell").isSet(JobFields.CHAIN_TIMEOUT)).isFalse();
+    }
+
+    @Test
+    void conditionsKeepTheirFormAndText() {
+        applyTwice("""
+                hook: {secret: s, verify: token, when: {/a: 007, /b: [x, 1.10], /c: {not: 007}}}
+                params: {mode: {default: full}}
+                steps:
+                  - {name: a, run: x}
+                  - {name: b, run: x, when: {mode: {not: dry}}, needs: [{job: a, when: {code: {not: [007, x]}}}]}
+                """);
+
+        assertThat(server.job("p").get(JobFields.HOOK).orElseThrow().when().json())
+                .isEqualTo(Map.of("/a", List.of("007"), "/b", List.of("x", "1.10"), "/c", Map.of("not", List.of("007"))));
+        assertThat(server.job("p-b").needs().getFirst().when().json())
+                .isEqualTo(Map.of("code", Map.of("not", List.of("007", "x"))));
+        assertThat(server.job("p-b").get(JobFields.WHEN).json()).isEqualTo(Map.of("mode", Map.of("not", List.of("dry"))));
     }
 
     static Stream<Arguments> mistakes() {

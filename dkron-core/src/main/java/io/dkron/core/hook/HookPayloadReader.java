@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Decides from the headers and the body of an authentic delivery whether it asks for a run, and with which values. Pure. */
 public final class HookPayloadReader {
@@ -38,18 +41,29 @@ public final class HookPayloadReader {
     private HookPayloadReader() {}
 
     public static Payload read(JobHook hook, HookRequest request) {
-        for (Map.Entry<String, String> condition : hook.when().entrySet()) {
-            Optional<String> header = JobHook.headerOf(condition.getKey());
-            if (header.isPresent() && !request.header(header.get()).equals(Optional.of(condition.getValue()))) {
-                return ignored(condition);
-            }
-        }
-        return readBody(hook, request.body());
+        return firstUnmet(
+                        hook,
+                        key -> JobHook.headerOf(key).isPresent(),
+                        key -> JobHook.headerOf(key).flatMap(request::header))
+                .orElseGet(() -> readBody(hook, request.body()));
     }
 
-    private static Payload ignored(Map.Entry<String, String> condition) {
-        return new Payload.NoRun(
-                HookDelivery.Result.IGNORED, condition.getKey() + " is not \"" + condition.getValue() + "\"");
+    /** A value that is missing meets no condition, also none with {@code not}. */
+    private static Optional<Payload> firstUnmet(
+            JobHook hook, Predicate<String> keys, Function<String, Optional<String>> valueAt) {
+        return hook.when().allowed().entrySet().stream()
+                .filter(condition -> keys.test(condition.getKey())
+                        && valueAt.apply(condition.getKey())
+                                .filter(condition.getValue()::contains)
+                                .isEmpty())
+                .findFirst()
+                .map(condition -> new Payload.NoRun(
+                        HookDelivery.Result.IGNORED,
+                        condition.getKey()
+                                + (condition.getValue().negated() ? " is missing or " : " is not ")
+                                + condition.getValue().listed().stream()
+                                        .map(value -> '"' + value + '"')
+                                        .collect(Collectors.joining(" or "))));
     }
 
     private static Payload readBody(JobHook hook, byte[] body) {
@@ -66,16 +80,14 @@ public final class HookPayloadReader {
         if (github && at(json, "/zen").isPresent() && at(json, "/hook_id").isPresent()) {
             return new Payload.NoRun(HookDelivery.Result.IGNORED, "a ping from GitHub");
         }
-        for (Map.Entry<String, String> condition : hook.when().entrySet()) {
-            if (JobHook.headerOf(condition.getKey()).isPresent()) {
-                continue;
-            }
-            Optional<String> found = at(json, condition.getKey())
-                    .filter(value -> !(value instanceof Map || value instanceof List))
-                    .map(Object::toString);
-            if (!found.equals(Optional.of(condition.getValue()))) {
-                return ignored(condition);
-            }
+        Optional<Payload> ignored = firstUnmet(
+                hook,
+                key -> JobHook.headerOf(key).isEmpty(),
+                key -> at(json, key)
+                        .filter(value -> !(value instanceof Map || value instanceof List))
+                        .map(Object::toString));
+        if (ignored.isPresent()) {
+            return ignored.get();
         }
         Map<String, Object> params = new TreeMap<>();
         hook.params().forEach((name, pointer) -> at(json, pointer).ifPresent(value -> params.put(name, value)));

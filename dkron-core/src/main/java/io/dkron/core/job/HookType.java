@@ -2,14 +2,15 @@ package io.dkron.core.job;
 
 import io.dkron.core.job.ValueSchema.Choice;
 import io.dkron.core.job.ValueSchema.Key;
+import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
-import io.dkron.core.json.JsonNumber;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -42,9 +43,9 @@ final class HookType extends FieldType<Optional<JobHook>> {
                     "For each parameter, the JSON Pointer to its value, such as /ref."),
             new Key(
                     "when",
-                    ValueSchema.mapOf(ValueSchema.TEXT),
+                    ValueSchema.mapOf(ValueConditionType.VALUES),
                     "Conditions",
-                    "For each JSON Pointer or header:NAME, the value that must be there. Other deliveries are ignored. Headers are not signed."),
+                    "For each JSON Pointer or header:NAME, the values that may be there. Other deliveries are ignored. Headers are not signed."),
             new Key(
                     "dedupe",
                     ValueSchema.DURATION,
@@ -76,10 +77,7 @@ final class HookType extends FieldType<Optional<JobHook>> {
                     fields.text("secret", ""),
                     scheme,
                     fields.texts("params"),
-                    fields.texts(
-                            "when",
-                            (key, value) ->
-                                    value instanceof Boolean || value instanceof JsonNumber ? value.toString() : value),
+                    ValueConditionType.read(fields, "when", MAX_ENTRIES),
                     GoDuration.daysAsHours(fields.text("dedupe", "").strip()),
                     fields.bool("accept_skipped", false)));
         });
@@ -92,15 +90,13 @@ final class HookType extends FieldType<Optional<JobHook>> {
             if (!hook.dedupe().isEmpty()) {
                 checkDedupe(name + ".dedupe", hook, problems);
             }
-            if (hook.params().size() + hook.when().size() > MAX_ENTRIES) {
+            if (hook.params().size() + hook.when().allowed().size() > MAX_ENTRIES) {
                 problems.add(name, "must have at most " + MAX_ENTRIES + " entries in params and when");
                 return;
             }
             hook.params().forEach((param, pointer) -> checkPointer(name + ".params." + param, pointer, problems));
-            hook.when().forEach((key, wanted) -> {
-                checkCondition(name + ".when." + key, key, problems);
-                ScalarTypes.checkLength(name + ".when." + key, wanted, MAX_TEXT, problems);
-            });
+            hook.when().allowed().keySet().forEach(key -> checkCondition(name + ".when." + key, key, problems));
+            ValueConditionType.checkValues(name + ".when", hook.when(), MAX_TEXT, problems);
         });
     }
 
@@ -161,8 +157,8 @@ final class HookType extends FieldType<Optional<JobHook>> {
                     json.startObject()
                             .text("secret", hook.secret())
                             .text("verify", hook.verify().text())
-                            .mapOrNull("params", hook.params())
-                            .mapOrNull("when", hook.when());
+                            .mapOrNull("params", hook.params());
+                    writeCondition(json.name("when"), hook.when());
                     // Only if set, so that the stored form of other hooks stays the same.
                     if (!hook.dedupe().isEmpty()) {
                         json.text("dedupe", hook.dedupe());
@@ -175,13 +171,20 @@ final class HookType extends FieldType<Optional<JobHook>> {
                 json::nothing);
     }
 
+    /** A single value is written as text, which is the only form that clients and servers of 1.0.0 read. */
+    private static void writeCondition(JsonOut json, ValueCondition when) {
+        Map<String, Object> written = when.json();
+        written.replaceAll((_, values) -> values instanceof List<?> list && list.size() == 1 ? list.getFirst() : values);
+        json.value(written.isEmpty() ? Json.NULL : written);
+    }
+
     @Override
     long footprint(Optional<JobHook> value) {
         return value.map(hook -> Footprint.ENTRY
                         + Footprint.text(hook.secret())
                         + Footprint.text(hook.dedupe())
                         + Footprint.map(hook.params())
-                        + Footprint.map(hook.when()))
+                        + ValueConditionType.footprintOf(hook.when()))
                 .orElse(0L);
     }
 }

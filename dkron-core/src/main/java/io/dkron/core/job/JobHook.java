@@ -14,7 +14,7 @@ import java.util.TreeMap;
  *
  * @param secret name of the secret that the sender knows too
  * @param params by name of a parameter: the JSON Pointer to its value in the body
- * @param when by JSON Pointer: the value that the body must have there; likewise by {@code header:NAME}
+ * @param when by JSON Pointer: the values that the body may have there; likewise by {@code header:NAME}
  * @param dedupe for how long an equal body is a repetition, as the user wrote it; empty if it never is
  * @param acceptSkipped whether a skipped delivery is answered as accepted
  */
@@ -22,7 +22,7 @@ public record JobHook(
         String secret,
         Scheme verify,
         SortedMap<String, String> params,
-        SortedMap<String, String> when,
+        ValueCondition when,
         String dedupe,
         boolean acceptSkipped) {
     private static final String HEADER = "header:";
@@ -43,10 +43,9 @@ public record JobHook(
         Objects.requireNonNull(secret, "secret");
         Objects.requireNonNull(verify, "verify");
         params = Collections.unmodifiableSortedMap(new TreeMap<>(params));
-        when = Collections.unmodifiableSortedMap(new TreeMap<>(when));
     }
 
-    public JobHook(String secret, Scheme verify, SortedMap<String, String> params, SortedMap<String, String> when) {
+    public JobHook(String secret, Scheme verify, SortedMap<String, String> params, ValueCondition when) {
         this(secret, verify, params, when, "", false);
     }
 
@@ -62,6 +61,6 @@ public record JobHook(
 
     public boolean readsBody() {
         return !params.isEmpty()
-                || when.keySet().stream().anyMatch(key -> headerOf(key).isEmpty());
+                || when.allowed().keySet().stream().anyMatch(key -> headerOf(key).isEmpty());
     }
 }

@@ -8,17 +8,47 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A {@code when}: each key must have one of the listed values, compared as text.
+ * A {@code when}: each key must be there, with a value that the condition allows. Values are compared as text.
  *
  * @param allowed by key
  */
-public record ValueCondition(SortedMap<String, List<String>> allowed) {
+public record ValueCondition(SortedMap<String, Values> allowed) {
     public static final ValueCondition NONE = new ValueCondition(Collections.emptySortedMap());
 
+    /** The key in JSON under which the values stand that are not allowed. */
+    public static final String NOT = "not";
+
+    /** @param negated whether it stands for all values but the listed ones */
+    public record Values(List<String> listed, boolean negated) {
+        public Values {
+            listed = List.copyOf(listed);
+        }
+
+        public boolean contains(String value) {
+            return listed.contains(value) != negated;
+        }
+
+        /** Two negations always leave values that both allow. */
+        boolean excludes(Values other) {
+            return negated
+                    ? !other.negated && other.excludes(this)
+                    : listed.stream().noneMatch(other::contains);
+        }
+
+        Object json() {
+            return negated ? Map.of(NOT, listed) : listed;
+        }
+
+        @Override
+        public String toString() {
+            return "Values[" + listed.size() + (negated ? ", negated]" : "]");
+        }
+    }
+
     public ValueCondition {
-        SortedMap<String, List<String>> copy = new TreeMap<>();
-        allowed.forEach((key, values) -> copy.put(key, List.copyOf(values)));
-        allowed = copy.isEmpty() ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(copy);
+        allowed = allowed.isEmpty()
+                ? Collections.emptySortedMap()
+                : Collections.unmodifiableSortedMap(new TreeMap<>(allowed));
     }
 
     public boolean isEmpty() {
@@ -30,7 +60,7 @@ public record ValueCondition(SortedMap<String, List<String>> allowed) {
         return allowed.keySet().stream().filter(key -> !values.containsKey(key)).findFirst();
     }
 
-    /** The first of its keys that is there, but with another value. */
+    /** The first of its keys that is there, but with a value that is not allowed. */
     public Optional<String> differingKey(Map<String, String> values) {
         return allowed.keySet().stream()
                 .filter(key -> values.containsKey(key) && !allowed.get(key).contains(values.get(key)))
@@ -41,7 +71,14 @@ public record ValueCondition(SortedMap<String, List<String>> allowed) {
     public boolean excludes(ValueCondition other) {
         return allowed.keySet().stream()
                 .filter(other.allowed::containsKey)
-                .anyMatch(key -> Collections.disjoint(allowed.get(key), other.allowed.get(key)));
+                .anyMatch(key -> allowed.get(key).excludes(other.allowed.get(key)));
+    }
+
+    /** For each key a list, or an object with the list under {@link #NOT}. */
+    public SortedMap<String, Object> json() {
+        SortedMap<String, Object> json = new TreeMap<>();
+        allowed.forEach((key, values) -> json.put(key, values.json()));
+        return json;
     }
 
     @Override

@@ -32,6 +32,9 @@ public record ValueSchema(
     /** A string, a number or a boolean, of which the text counts. */
     public static final ValueSchema SCALAR = TEXT.format("scalar");
 
+    /** The format of an array that may also be written as a single element, and as either under the key {@code not}. */
+    public static final String CONDITION_VALUES = "one-or-many";
+
     /** The types of JSON Schema. */
     public enum Type {
         STRING,

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.hook.HookDelivery.Result;
 import io.dkron.core.hook.HookPayloadReader.Payload;
 import io.dkron.core.job.JobHook;
+import io.dkron.core.job.ValueCondition;
+import io.dkron.core.job.ValueCondition.Values;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +17,12 @@ import org.junit.jupiter.api.Test;
 
 class HookPayloadReaderTest {
     private static Payload read(Map<String, String> params, Map<String, String> when, String body) {
-        JobHook hook = new JobHook("s", JobHook.Scheme.GITHUB, new TreeMap<>(params), new TreeMap<>(when));
+        TreeMap<String, Values> allowed = new TreeMap<>();
+        when.forEach((key, value) -> allowed.put(key, new Values(List.of(value), false)));
+        return read(new JobHook("s", JobHook.Scheme.GITHUB, new TreeMap<>(params), new ValueCondition(allowed)), body);
+    }
+
+    private static Payload read(JobHook hook, String body) {
         return HookPayloadReader.read(
                 hook,
                 new HookRequest(
@@ -72,5 +79,22 @@ class HookPayloadReaderTest {
                 .isEqualTo(new Payload.Run(Map.of()));
         assertNoRun(read(Map.of(), Map.of("header:X-GitHub-Event", "release"), "plain"), Result.IGNORED);
         assertNoRun(read(Map.of(), Map.of("header:X-Missing", "push"), "{}"), Result.IGNORED);
+    }
+
+    @Test
+    void aConditionTakesSeveralValuesOrAllButSome() {
+        ValueCondition when = new ValueCondition(new TreeMap<>(Map.of(
+                "/action", new Values(List.of("opened", "reopened"), false),
+                "/user", new Values(List.of("bot"), true),
+                "header:X-GitHub-Event", new Values(List.of("release"), true))));
+        JobHook hook = new JobHook("s", JobHook.Scheme.GITHUB, new TreeMap<>(), when);
+
+        assertThat(read(hook, "{\"action\":\"reopened\",\"user\":\"ann\"}")).isEqualTo(new Payload.Run(Map.of()));
+        assertThat(read(hook, "{\"action\":\"closed\",\"user\":\"ann\"}"))
+                .isEqualTo(new Payload.NoRun(Result.IGNORED, "/action is not \"opened\" or \"reopened\""));
+        for (String user : List.of("\"bot\"", "null", "{}")) {
+            assertThat(read(hook, "{\"action\":\"opened\",\"user\":" + user + "}"))
+                    .isEqualTo(new Payload.NoRun(Result.IGNORED, "/user is missing or \"bot\""));
+        }
     }
 }

@@ -208,7 +208,7 @@ class JobFieldsIT {
         api.save(json("""
                 {'name':'each-field','schedule':'@manually','overlap':'skip','keep_logs':{},'retry_max_delay':'',
                  'description':'a\\r\\nb','starts_at':'2090-01-01T00:00:00.5Z','processors':{'log':{}},
-                 'needs':[{'job':'each-second','on':'exit:3','when':{'a':['x, y','','1\\n2'],'b':true},'optional':true},{'job':'each-first'}],
+                 'needs':[{'job':'each-second','on':'exit:3','when':{'a':['x, y','','1\\n2'],'b':true,'c':{'not':['x']}},'optional':true},{'job':'each-first'}],
                  'when':{'n':[1,2]},'metadata':{'empty':''},
                  'params':{'n':{'type':'integer','default':9007199254740991}},'executor':'shell',
                  'executor_config':{'command':'true','shell':'1','env':{'A':'x,B=y'},'env_secrets':{'S':'each-secret'}}}"""));

@@ -5,11 +5,15 @@ import io.dkron.core.job.JobField;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobProperty;
+import io.dkron.core.job.ValueCondition;
 import io.dkron.core.job.ValueSchema;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The schema of a job in the OpenAPI document, generated from {@link JobFields}. It states no defaults, because
@@ -105,6 +109,17 @@ final class JobSchema {
         }
         String keyword = value.type() == ValueSchema.Type.ARRAY ? "items" : "additionalProperties";
         value.items().ifPresent(items -> schema.put(keyword, schema(items)));
-        return schema;
+        return value.format().equals(ValueSchema.CONDITION_VALUES) ? withOtherForms(schema) : schema;
+    }
+
+    private static Map<String, Object> withOtherForms(Map<String, Object> list) {
+        List<Object> forms = new ArrayList<>(List.of(list));
+        Stream.of("string", "number", "boolean").forEach(type -> forms.add(Map.of("type", type)));
+        Map<String, Object> negation = new TreeMap<>(Map.of(
+                "type", "object",
+                "properties", Map.of(ValueCondition.NOT, Map.of("anyOf", List.copyOf(forms))),
+                "required", List.of(ValueCondition.NOT)));
+        forms.add(negation);
+        return Map.of("anyOf", forms);
     }
 }

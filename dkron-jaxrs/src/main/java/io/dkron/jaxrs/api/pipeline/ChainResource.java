@@ -96,9 +96,7 @@ public class ChainResource {
     private static void edge(JsonOut json, Need need) {
         json.startObject().text("job", need.job().value()).text("on", need.on().text());
         if (!need.when().isEmpty()) {
-            json.name("when").startObject();
-            need.when().allowed().forEach(json::textsOrNull);
-            json.endObject();
+            json.name("when").value(need.when().json());
         }
         if (need.optional()) {
             json.bool("optional", true);

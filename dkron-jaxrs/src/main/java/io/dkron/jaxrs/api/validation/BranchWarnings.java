@@ -114,7 +114,7 @@ record BranchWarnings(Function<JobName, Optional<JobDefinition>> jobs) {
 
     /** Only an inherited parameter has the same value in two jobs. */
     private static Guard parameterGuard(JobDefinition job) {
-        SortedMap<String, List<String>> shared =
+        SortedMap<String, ValueCondition.Values> shared =
                 new TreeMap<>(job.get(JobFields.WHEN).allowed());
         shared.keySet().retainAll(inheritedNames(job));
         return new Guard(Optional.empty(), new ValueCondition(shared));

@@ -370,8 +370,13 @@ components:
         'on': {type: string}
         when:
           type: object
-          additionalProperties: {type: array, items: {type: string}}
-          description: for each key of the parent's result, the values of which it must have one; absent if there are none
+          additionalProperties:
+            anyOf:
+              - {type: array, items: {type: string}}
+              - {type: object, required: [not], properties: {not: {type: array, items: {type: string}}}}
+          description: >-
+            for each key of the parent's result, the values of which it must have one, or under not those that it must not have;
+            absent if there are none
         optional: {type: boolean, description: also met if the parent was not needed; absent if false}
 
     VerdictState:
