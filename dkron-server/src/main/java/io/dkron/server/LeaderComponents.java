@@ -20,6 +20,7 @@ import io.dkron.core.execution.RunOrder;
 import io.dkron.core.history.ChangeRepository;
 import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.kind.StoredKind;
+import io.dkron.core.queue.QueueSnapshot;
 import io.dkron.core.store.ExecutionRepository;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Store;
@@ -38,6 +39,7 @@ import io.dkron.server.leader.LeaderAuthority;
 import io.dkron.server.leader.MigrationGate;
 import io.dkron.server.leader.OutcomeCleanup;
 import io.dkron.server.leader.Performers;
+import io.dkron.server.leader.PreviousDayWatch;
 import io.dkron.server.leader.Processing;
 import io.dkron.server.leader.StoreWriter;
 import io.dkron.server.leader.Takeovers;
@@ -238,6 +240,14 @@ final class LeaderComponents {
                 () -> leads() && model.loaded(),
                 parts.workers(),
                 clock);
+    }
+
+    /** @param verdicts gives a new reader for each call */
+    PreviousDayWatch previousDayWatch(Supplier<QueueSnapshot> queue, Supplier<VerdictReader> verdicts) {
+        return new PreviousDayWatch(
+                new PreviousDayWatch.Source(() -> leads() && model.loaded(), queue, verdicts),
+                parts.workers(),
+                loop::tell);
     }
 
     EngineLoop loop() {

@@ -36,6 +36,7 @@ import io.dkron.server.leader.AgentReports;
 import io.dkron.server.leader.Election;
 import io.dkron.server.leader.OutcomeCleanup;
 import io.dkron.server.leader.OutputCleanup;
+import io.dkron.server.leader.PreviousDayWatch;
 import io.dkron.server.live.LiveHub;
 import io.dkron.server.metrics.JobMetrics;
 import io.dkron.server.metrics.ServerMetrics;
@@ -363,6 +364,11 @@ public final class Server {
         PacedTask paced = new PacedTask(parts.later(), () -> checks.forEach(Runnable::run), () -> pauseOfChecks);
         life.start("checks", paced::start, paced::stop);
         every("outcomes", OutcomeCleanup.INTERVAL, outcomes, () -> {});
+        every(
+                "previous days",
+                PreviousDayWatch.INTERVAL,
+                leading.previousDayWatch(queue::snapshot, this::verdictReader),
+                () -> {});
         every(
                 "kept logs",
                 OutputCleanup.EACH,

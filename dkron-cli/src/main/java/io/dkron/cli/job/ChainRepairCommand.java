@@ -132,9 +132,11 @@ final class ChainRepairCommand extends ApiCommand {
     }
 
     private void repairInRounds(ApiClient api, Map<String, Object> body) {
-        int most = parallel.orElse(1);
-        RepairRounds rounds = new RepairRounds(most == 1);
-        Map<String, Object> plan = send(api, "/repairs?dry_run", body);
+        Map<String, Object> plan = nextPlan(api, body);
+        // In one backfill, the day after one that fails would stay queued, and the backfill would never end.
+        boolean inOrder = Fields.flag(plan, "in_order");
+        int most = inOrder ? 1 : parallel.orElse(1);
+        RepairRounds rounds = new RepairRounds(most == 1 && !inOrder);
         List<List<String>> days = rounds.next(plan);
         if (days.isEmpty()) {
             print(plan, "started");
@@ -149,12 +151,25 @@ final class ChainRepairCommand extends ApiCommand {
         while (!days.isEmpty()) {
             for (List<String> instants : days) {
                 await(api, running, most - 1);
+                if (inOrder) {
+                    nextPlan(api, body);
+                }
                 running.add(startDay(api, body, instants));
             }
             await(api, running, 0);
             body.remove("start"); // its steps have run, and a further round must not repeat them
-            days = rounds.next(send(api, "/repairs?dry_run", body));
+            days = rounds.next(nextPlan(api, body));
         }
+    }
+
+    /** With {@code after_previous}, it first waits for the days that go on by themselves, such as those that a repair has freed. */
+    private Map<String, Object> nextPlan(ApiClient api, Map<String, Object> body) {
+        Map<String, Object> plan = send(api, "/repairs?dry_run", body);
+        while (Fields.flag(plan, "advancing")) {
+            surroundings().pause().sleep(POLL_INTERVAL);
+            plan = send(api, "/repairs?dry_run", body);
+        }
+        return plan;
     }
 
     /** Returns the paths of what it has started. */

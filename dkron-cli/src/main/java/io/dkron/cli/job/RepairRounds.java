@@ -25,13 +25,13 @@ final class RepairRounds {
         }
     }
 
-    private final boolean isSerial;
+    private final boolean sharesBackfills;
     private final Set<Run> started = new HashSet<>();
     private final Set<Run> followed = new HashSet<>();
 
-    /** @param isSerial whether only one day runs at a time */
-    RepairRounds(boolean isSerial) {
-        this.isSerial = isSerial;
+    /** @param sharesBackfills whether missed days that follow each other go into one request */
+    RepairRounds(boolean sharesBackfills) {
+        this.sharesBackfills = sharesBackfills;
     }
 
     static List<Map<String, Object>> rows(Map<String, Object> plan, String list) {
@@ -68,7 +68,7 @@ final class RepairRounds {
             own.forEach(row -> started.add(Run.of(row)));
             // A backfill runs its days in turn by itself, and a thousand missed days should not become a thousand
             // backfills.
-            boolean isBackfill = isSerial
+            boolean isBackfill = sharesBackfills
                     && own.stream().allMatch(row -> Fields.text(row, "by").equals("backfill"));
             if (!(isBackfill && followsBackfill)) {
                 requests.add(new ArrayList<>());

@@ -50,11 +50,17 @@ public final class QueueCommand {
                             Fields.text(run, "trigger"),
                             Fields.number(run, "effective_priority"),
                             Fields.time(run, "queued_at").map(when()::relative).orElse("-"),
-                            String.join(", ", Fields.strings(run, "waits_for")))
+                            waitsFor(run))
                     .map(Safe::text)
                     .toList()));
             TextTable.print(rows, out());
             out().flush();
+            runs.stream()
+                    .filter(run -> run.containsKey("repair_command"))
+                    .map(run ->
+                            Fields.text(run, "previous_day") + " is not done: " + Fields.text(run, "repair_command"))
+                    .distinct()
+                    .forEach(advice -> err().println(Safe.text(advice)));
             answer.header("X-Total-Count")
                     .filter(total -> !total.equals(Integer.toString(runs.size())))
                     .ifPresent(
@@ -63,6 +69,13 @@ public final class QueueCommand {
                     .filter(hidden -> !hidden.equals("0"))
                     .ifPresent(hidden -> err().println("runs of jobs that you may not see: " + Safe.text(hidden)));
             return OK;
+        }
+
+        private static String waitsFor(Map<String, Object> run) {
+            String reasons = String.join(", ", Fields.strings(run, "waits_for"));
+            return run.containsKey("previous_day")
+                    ? reasons.replace("previous-day", "previous-day:" + Fields.text(run, "previous_day"))
+                    : reasons;
         }
     }
 

@@ -99,6 +99,26 @@ class PipelineCommandsTest extends CommandTest {
     }
 
     @Test
+    void aRepairStartsDaysThatAreInOrderOneByOneAndWaitsForThoseThatItFrees() {
+        String day = "{'job':'p','at':'%1$s','unit':'%1$s','by':'backfill','backfill':'b%1$s'}";
+        String idle = "{'in_order':true,'starts':[]}";
+        String advancing = "{'in_order':true,'advancing':true,'starts':[]}";
+        answer("{'in_order':true,'starts':[" + day.formatted("3") + "," + day.formatted("4") + "]}", "{'jobs':[]}");
+        answer(idle, "{'starts':[" + day.formatted("3") + "]}", "{'state':'finished'}");
+        answer(idle, "{'starts':[" + day.formatted("4") + "]}", "{'state':'finished'}");
+        answer(advancing, advancing, idle, "{'jobs':[]}");
+
+        dkron("chain", "repair", "p", "--from=a", "--to=b", "--parallel=2").ends(0);
+
+        assertThat(server.bodies())
+                .filteredOn(body -> body.contains("instants"))
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("[\"3\"]"),
+                        second -> assertThat(second).contains("[\"4\"]"));
+        assertThat(server.asked()).hasSize(12);
+    }
+
+    @Test
     void aRepairStartsNothingIfAnotherJobHasFailedWhileItAsked() {
         on(PERSON);
         typed("y\n");

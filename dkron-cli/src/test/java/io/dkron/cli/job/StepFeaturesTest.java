@@ -159,10 +159,12 @@ class StepFeaturesTest extends CommandTest {
                 """);
 
         assertThat(server.job("p").get(JobFields.HOOK).orElseThrow().when().json())
-                .isEqualTo(Map.of("/a", List.of("007"), "/b", List.of("x", "1.10"), "/c", Map.of("not", List.of("007"))));
+                .isEqualTo(
+                        Map.of("/a", List.of("007"), "/b", List.of("x", "1.10"), "/c", Map.of("not", List.of("007"))));
         assertThat(server.job("p-b").needs().getFirst().when().json())
                 .isEqualTo(Map.of("code", Map.of("not", List.of("007", "x"))));
-        assertThat(server.job("p-b").get(JobFields.WHEN).json()).isEqualTo(Map.of("mode", Map.of("not", List.of("dry"))));
+        assertThat(server.job("p-b").get(JobFields.WHEN).json())
+                .isEqualTo(Map.of("mode", Map.of("not", List.of("dry"))));
     }
 
     static Stream<Arguments> mistakes() {

@@ -174,7 +174,8 @@ final class HookType extends FieldType<Optional<JobHook>> {
     /** A single value is written as text, which is the only form that clients and servers of 1.0.0 read. */
     private static void writeCondition(JsonOut json, ValueCondition when) {
         Map<String, Object> written = when.json();
-        written.replaceAll((_, values) -> values instanceof List<?> list && list.size() == 1 ? list.getFirst() : values);
+        written.replaceAll(
+                (_, values) -> values instanceof List<?> list && list.size() == 1 ? list.getFirst() : values);
         json.value(written.isEmpty() ? Json.NULL : written);
     }
 

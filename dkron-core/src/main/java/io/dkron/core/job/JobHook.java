@@ -61,6 +61,7 @@ public record JobHook(
 
     public boolean readsBody() {
         return !params.isEmpty()
-                || when.allowed().keySet().stream().anyMatch(key -> headerOf(key).isEmpty());
+                || when.allowed().keySet().stream()
+                        .anyMatch(key -> headerOf(key).isEmpty());
     }
 }

@@ -22,8 +22,9 @@ final class ValueConditionType extends FieldType<ValueCondition> {
     private static final Pattern RESULT_KEY = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,127}");
 
     /** A single value may stand for a list of one, and {@code {"not": …}} takes both forms. */
-    static final ValueSchema VALUES =
-            ValueSchema.arrayOf(ValueSchema.SCALAR).format(ValueSchema.CONDITION_VALUES).limit("maxItems", MAX_VALUES);
+    static final ValueSchema VALUES = ValueSchema.arrayOf(ValueSchema.SCALAR)
+            .format(ValueSchema.CONDITION_VALUES)
+            .limit("maxItems", MAX_VALUES);
 
     static final ValueSchema SCHEMA = ValueSchema.mapOf(VALUES).limit("maxProperties", MAX_KEYS);
 
@@ -46,7 +47,8 @@ final class ValueConditionType extends FieldType<ValueCondition> {
         fields.object(name).orElse(Map.of()).entrySet().stream()
                 .limit(maxKeys + 1L)
                 .forEach(entry -> allowed.put(
-                        entry.getKey(), values(entry.getValue(), why -> fields.wrong(name + "." + entry.getKey(), why))));
+                        entry.getKey(),
+                        values(entry.getValue(), why -> fields.wrong(name + "." + entry.getKey(), why))));
         return new ValueCondition(allowed);
     }
 
@@ -146,7 +148,9 @@ final class ValueConditionType extends FieldType<ValueCondition> {
         return condition.allowed().entrySet().stream()
                 .mapToLong(entry -> Footprint.MAP
                         + Footprint.text(entry.getKey())
-                        + entry.getValue().listed().stream().mapToLong(Footprint::text).sum())
+                        + entry.getValue().listed().stream()
+                                .mapToLong(Footprint::text)
+                                .sum())
                 .sum();
     }
 }

@@ -54,7 +54,7 @@ public final class SituationReader {
         this.archive = archive;
         this.facts = facts;
         times = new TimeFormatter(facts);
-        waits = new WaitExplainer(facts, times, queue, items);
+        waits = new WaitExplainer(facts, times, archive, queue, items);
         outcomes = new OutcomeExplainer(facts, times);
         steps = new StepExplainer(facts, times, waits, archive);
         schedules = new ScheduleExplainer(facts, times, archive);

@@ -21,6 +21,8 @@ import io.dkron.core.queue.QueueSnapshot.Item;
 import io.dkron.core.queue.QueueSnapshot.Obstacle;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.WaitReason;
+import io.dkron.core.store.StoreException;
+import io.dkron.core.verdict.PreviousDayRule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -36,15 +38,17 @@ final class WaitExplainer {
 
     private final JobFacts facts;
     private final TimeFormatter times;
+    private final JobArchive archive;
     private final Map<String, Pool> pools;
     private final Map<String, List<QueueSnapshot.Holder>> holders;
     private final Map<JobName, List<Item>> queued;
     private final Map<String, List<Item>> queuedByBackfill;
     private final Map<JobName, List<Execution>> unsettled;
 
-    WaitExplainer(JobFacts facts, TimeFormatter times, QueueSnapshot snapshot, List<Item> items) {
+    WaitExplainer(JobFacts facts, TimeFormatter times, JobArchive archive, QueueSnapshot snapshot, List<Item> items) {
         this.facts = facts;
         this.times = times;
+        this.archive = archive;
         pools = snapshot.pools();
         holders = snapshot.holders();
         queued = items.stream().collect(Collectors.groupingBy(item -> item.job().name()));
@@ -92,7 +96,9 @@ final class WaitExplainer {
         QueuedRun run = item.run();
         Job job = item.job();
         String head = "Queued" + MessageText.lasting(run.queuedAt(), facts.now());
-        SituationReason reason = held(QUEUED, head, job, cause.reason(), cause.pool());
+        SituationReason reason = cause.reason() == WaitReason.PREVIOUS_DAY
+                ? ofPreviousDay(head, item)
+                : held(QUEUED, head, job, cause.reason(), cause.pool());
         return reason.with("since", run.queuedAt())
                 .withOptional("until", run.expiresAt(job.definition()))
                 .with("queue_id", run.id())
@@ -117,9 +123,7 @@ final class WaitExplainer {
                         .withAdvice("It starts by itself. To start or cancel it now, see: dkron queue list --job "
                                 + MessageText.argument(job.name()));
             case PREVIOUS_DAY ->
-                new SituationReason(state, "previous-day", head + ": the day before it is not done.")
-                        .withAdvice("It starts once that day is done: dkron chain repair "
-                                + MessageText.argument(job.name()));
+                new SituationReason(state, why.text(), head + ": the day before it is not known to be done yet.");
             case POOL -> ofPool(head, job, subject);
             case NODE_FULL -> new SituationReason(state, "node-full", nodes + "full.").withAdvice(seeNodes);
             case NODE_AWAY -> new SituationReason(state, "node-away", nodes + "down or stopping.").withAdvice(seeNodes);
@@ -136,6 +140,24 @@ final class WaitExplainer {
                                         + " has taken it yet.")
                         .withAdvice("See whether the application is up and has free threads: dkron app list");
         };
+    }
+
+    private SituationReason ofPreviousDay(String head, Item item) {
+        Optional<PreviousDayRule.Awaited> awaited = Optional.empty();
+        try {
+            awaited = new PreviousDayRule(
+                            facts.verdicts(archive, queued(item.job())).reader())
+                    .awaitedBy(item.run(), item.job());
+        } catch (StoreException e) {
+            archive.unavailable(e); // it still waits, and only the day's name is missing
+        }
+        return awaited.map(day -> new SituationReason(
+                                QUEUED,
+                                WaitReason.PREVIOUS_DAY.text(),
+                                head + ": it runs only after " + day.name() + ", which is not done.")
+                        .withAdvice("It starts once that day is done"
+                                + day.repairCommand().map(": "::concat).orElse(", which is under way.")))
+                .orElseGet(() -> held(QUEUED, head, item.job(), WaitReason.PREVIOUS_DAY, ""));
     }
 
     private SituationReason ofPool(String head, Job job, String pool) {

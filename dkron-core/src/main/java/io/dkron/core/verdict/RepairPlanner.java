@@ -40,6 +40,9 @@ public final class RepairPlanner {
      */
     private final Set<Verdict> required;
 
+    /** Why the steps of a day with {@code after_previous} do not start. Shared by the drafts of one plan. */
+    private final Map<Verdict, String> held;
+
     private final Set<Verdict> reached = new HashSet<>();
 
     /** The successes that the repair outdates and cannot repeat. */
@@ -60,7 +63,7 @@ public final class RepairPlanner {
             Set<VerdictState> included,
             Set<JobName> start,
             Predicate<Job> suspended) {
-        this(verdicts, caller, included, start, suspended, new HashSet<>());
+        this(verdicts, caller, included, start, suspended, new HashSet<>(), new HashMap<>());
     }
 
     private RepairPlanner(
@@ -69,13 +72,15 @@ public final class RepairPlanner {
             Set<VerdictState> included,
             Set<JobName> start,
             Predicate<Job> suspended,
-            Set<Verdict> required) {
+            Set<Verdict> required,
+            Map<Verdict, String> held) {
         this.verdicts = verdicts;
         this.caller = caller;
         this.included = included;
         this.start = start;
         this.suspended = suspended;
         this.required = required;
+        this.held = held;
         advisor = new RerunAdvisor(verdicts, caller);
         starts = new RepairStartPlanner(verdicts, advisor, this::isWanted, reached);
     }
@@ -89,11 +94,11 @@ public final class RepairPlanner {
     public RepairPlan plan(Map<Job, List<WorkUnit>> selected, boolean asOneRequest) {
         RepairPlan plan;
         int known;
-        do { // a draft can find that jobs further up have to run
-            known = required.size();
-            plan = new RepairPlanner(verdicts, caller, included, start, suspended, required)
+        do { // a draft can find that jobs further up have to run, or that a day has to wait
+            known = required.size() + held.size();
+            plan = new RepairPlanner(verdicts, caller, included, start, suspended, required, held)
                     .draft(selected, asOneRequest);
-        } while (required.size() > known);
+        } while (required.size() + held.size() > known);
         return plan;
     }
 
@@ -110,6 +115,7 @@ public final class RepairPlanner {
                 .filter(verdict -> verdict.state() == VerdictState.SUCCESS && !reached.contains(verdict))
                 .filter(verdict -> verdicts.formerParents(verdict).anyMatch(reached::contains))
                 .forEach(required::add));
+        selected.forEach(this::holdDaysOutOfOrder);
         Stream<Verdict> all = selected.entrySet().stream()
                 .flatMap(each -> each.getValue().stream().map(unit -> verdicts.of(each.getKey(), unit)));
         List<ChangedDay> changed = verdicts.changedDays(all).stream()
@@ -119,6 +125,27 @@ public final class RepairPlanner {
             starts.keepOrderOfDays();
         }
         return new RepairPlan(starts.resumes(), starts.backfills(), follows, conditional, left, changed);
+    }
+
+    /** Such a day would stay in the queue, and whoever waits for the repair would wait with it. */
+    private void holdDaysOutOfOrder(Job head, List<WorkUnit> units) {
+        if (!head.definition().isSet(JobFields.AFTER_PREVIOUS)) {
+            return;
+        }
+        PreviousDayRule rule = new PreviousDayRule(verdicts);
+        Predicate<Verdict> runs = step -> reached.contains(step) && !held.containsKey(step);
+        for (WorkUnit unit : units) {
+            Verdict day = verdicts.of(head, unit);
+            List<Verdict> steps = rule.steps(day);
+            if (steps.stream().anyMatch(runs)) {
+                rule.awaitedBy(day)
+                        .filter(before -> !before.undone().stream().allMatch(runs)
+                                || rule.steps(before.day()).stream().noneMatch(runs))
+                        .map(before -> "it runs only after " + before.name() + ", which is not done"
+                                + before.repairCommand().map(": "::concat).orElse(""))
+                        .ifPresent(why -> steps.forEach(step -> held.put(step, why)));
+            }
+        }
     }
 
     private boolean isWanted(Verdict verdict) {
@@ -288,6 +315,7 @@ public final class RepairPlanner {
                     "its parents ran with different values of an inherited parameter; run all with the same");
         }
         return whyKeyIsMissing(verdict, parents)
+                .or(() -> Optional.ofNullable(held.get(verdict)))
                 .or(() -> whyNotStartable(job))
                 .or(() -> starts.start(job, verdict, parents));
     }

@@ -373,7 +373,7 @@ public final class VerdictReader {
                 && !isSkippedByOverlap(instant);
     }
 
-    private boolean isSkippedByOverlap(Verdict work) {
+    boolean isSkippedByOverlap(Verdict work) {
         List<Verdict> causes = Lineage.reachable(
                         List.of(work), each -> each.state() == VerdictState.NOT_REACHED ? above(each) : List.of())
                 .stream()

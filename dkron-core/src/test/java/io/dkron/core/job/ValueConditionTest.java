@@ -19,7 +19,10 @@ class ValueConditionTest {
     }
 
     private static ValueCondition when(String values) {
-        return job("'needs':[{'job':'a','when':{'k':" + values + "}}]").needs().getFirst().when();
+        return job("'needs':[{'job':'a','when':{'k':" + values + "}}]")
+                .needs()
+                .getFirst()
+                .when();
     }
 
     @Test

@@ -34,9 +34,9 @@ class WaitExplainerTest {
                 bench.save(
                         job,
                         NIGHTLY
-                                + ",'executor':'pipeline','executor_config':{},'metadata':{'dkron_pipeline':'shop-mail'},'overlap':'queue','after_previous':true");
+                                + ",'executor':'pipeline','tags':{},'metadata':{'dkron_pipeline':'shop-mail'},'overlap':'queue','after_previous':true");
                 bench.backfill(job, "2024-02-29", "2024-02-29");
-                yield "the day before it is not done";
+                yield "the day before it is not known to be done yet";
             }
             case POOL -> {
                 queueBehind("vacuum", job, DB);

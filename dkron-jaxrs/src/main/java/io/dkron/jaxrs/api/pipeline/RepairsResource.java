@@ -4,9 +4,11 @@ import io.dkron.core.access.Role;
 import io.dkron.core.engine.Request;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.time.Rfc3339;
+import io.dkron.core.verdict.PreviousDayRule;
 import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.RerunAdvisor;
 import io.dkron.core.verdict.Verdict;
@@ -112,8 +114,9 @@ public class RepairsResource {
                 ChangedDayJson.of(plan.changed(), new RerunAdvisor(verdicts, call.caller())),
                 warnings(call, plan));
         if (call.query().flag("dry_run")) {
-            return CompletableFuture.completedStage(
-                    call.ok(Json.write(view.planned())).build());
+            Map<String, Object> planned = view.planned();
+            selected.forEach((job, units) -> addOrderOfDays(planned, job, units, verdicts));
+            return CompletableFuture.completedStage(call.ok(Json.write(planned)).build());
         }
         return Failures.answered(
                 call,
@@ -121,6 +124,17 @@ public class RepairsResource {
                         .start(request, plan, verdicts)
                         .thenApply(results ->
                                 call.ok(Json.write(view.started(call, results))).build()));
+    }
+
+    /** A caller that waits must start such days one by one, and has to know whether waiting helps. */
+    private static void addOrderOfDays(
+            Map<String, Object> plan, Job job, List<WorkUnit> units, VerdictReader verdicts) {
+        if (job.definition().isSet(JobFields.AFTER_PREVIOUS)) {
+            plan.put("in_order", true);
+            if (units.stream().map(unit -> verdicts.of(job, unit)).anyMatch(new PreviousDayRule(verdicts)::advances)) {
+                plan.put("advancing", true);
+            }
+        }
     }
 
     private static long addedAndLeft(Map<Job, List<WorkUnit>> selected, RepairPlan plan, VerdictReader verdicts) {

@@ -13,6 +13,9 @@ import io.dkron.core.json.Json;
 import io.dkron.core.queue.ForcedStartRule;
 import io.dkron.core.queue.Pool;
 import io.dkron.core.queue.QueueSnapshot.Item;
+import io.dkron.core.queue.WaitReason;
+import io.dkron.core.store.StoreException;
+import io.dkron.core.verdict.PreviousDayRule;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.api.execution.RunQuery;
@@ -29,6 +32,7 @@ import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.job.RecordService;
 import io.dkron.server.service.queue.QueueService;
+import io.dkron.server.situation.SituationService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -55,6 +59,7 @@ import java.util.stream.Stream;
 @Path("v1/queue")
 @ApplicationScoped
 public class QueueResource {
+    private static final System.Logger LOG = System.getLogger(QueueResource.class.getName());
     private static final int DEFAULT_ROWS = 1_000;
 
     @Inject
@@ -65,6 +70,9 @@ public class QueueResource {
 
     @Inject
     private RecordService records;
+
+    @Inject
+    private SituationService situations;
 
     /** In the order in which the runs get slots. Those of jobs that the caller may not see are only counted. */
     @GET
@@ -90,7 +98,7 @@ public class QueueResource {
                 .toList();
         Stream<Item> page = rows.of(matching).stream()
                 .limit(call.query().value("_end").isPresent() ? 10L * DEFAULT_ROWS : DEFAULT_ROWS);
-        return call.ok(Json.write(page.map(item -> shown(call, item)).toList()))
+        return call.ok(Json.write(shown(call, page.toList())))
                 .header("X-Total-Count", matching.size())
                 .header("Dkron-Hidden-Count", hidden)
                 .build();
@@ -118,7 +126,8 @@ public class QueueResource {
                 .flatMap(job -> queue.items().stream()
                         .filter(item -> item.run().id().equals(id))
                         .findFirst())
-                .map(item -> call.ok(Json.write(shown(call, item))).build())
+                .map(item -> call.ok(Json.write(shown(call, List.of(item)).getFirst()))
+                        .build())
                 .orElseGet(() -> left(call, id));
     }
 
@@ -192,7 +201,30 @@ public class QueueResource {
         return item.job().definition().get(JobFields.POOLS);
     }
 
-    private Map<String, Object> shown(Call call, Item item) {
+    private List<Map<String, Object>> shown(Call call, List<Item> items) {
+        Map<String, PreviousDayRule.Awaited> awaited = awaitedDays(items);
+        return items.stream()
+                .map(item -> shown(
+                        call, item, Optional.ofNullable(awaited.get(item.run().id()))))
+                .toList();
+    }
+
+    /** By the id of the run. The queue is still listed while the store is away, only without these. */
+    private Map<String, PreviousDayRule.Awaited> awaitedDays(List<Item> items) {
+        Map<String, PreviousDayRule.Awaited> days = new TreeMap<>();
+        if (items.stream().anyMatch(item -> item.waitsFor().contains(WaitReason.PREVIOUS_DAY.text()))) {
+            try {
+                PreviousDayRule rule = new PreviousDayRule(situations.verdicts().reader());
+                items.forEach(item -> rule.awaitedBy(item.run(), item.job())
+                        .ifPresent(day -> days.put(item.run().id(), day)));
+            } catch (StoreException e) {
+                LOG.log(System.Logger.Level.DEBUG, "the days that queued runs wait for cannot be read", e);
+            }
+        }
+        return days;
+    }
+
+    private Map<String, Object> shown(Call call, Item item, Optional<PreviousDayRule.Awaited> awaited) {
         JobDefinition job = item.job().definition();
         PendingRun run = item.run().run();
         Map<String, Long> pools = new TreeMap<>();
@@ -209,6 +241,9 @@ public class QueueResource {
         fields.put("effective_priority", item.run().effectivePriority(job, Instant.now()));
         fields.put("pools", pools);
         fields.put("waits_for", item.waitsFor());
+        awaited.ifPresent(day -> fields.put("previous_day", day.name()));
+        awaited.flatMap(PreviousDayRule.Awaited::repairCommand)
+                .ifPresent(command -> fields.put("repair_command", command));
         Optional.of(run.startedBy()).filter(name -> !name.isEmpty()).ifPresent(name -> fields.put("started_by", name));
         run.input().at().ifPresent(at -> fields.put("at", at.toString()));
         Optional.of(run.input().params()).filter(all -> !all.isEmpty()).ifPresent(all -> fields.put("params", all));

@@ -359,6 +359,12 @@ paths:
                   refused: {type: array, items: {$ref: '#/components/schemas/RepairItem'}}
                   changed: {type: array, items: {$ref: '#/components/schemas/ChangedDay'}}
                   added: {type: integer, description: how many verdicts of inserted steps it leaves out}
+                  in_order:
+                    type: boolean
+                    description: only in a dry run, if a pipeline has after_previous. A caller that waits must start one day at a time
+                  advancing:
+                    type: boolean
+                    description: only with in_order, while a day of that time runs, or is queued and waits for no other day
                   warnings: {type: array, items: {type: string}}
         default: {$ref: '#/components/responses/Problem'}
 components:

@@ -179,7 +179,11 @@ components:
         waits_for:
           type: array
           items: {type: string}
-          description: overlap, pool:NAME, nodes, workers, suspension (runs of backfills and webhooks), disabled (of backfills) or quarantine
+          description: >-
+            overlap, previous-day, pool:NAME, nodes, workers, suspension (runs of backfills and webhooks), disabled (of backfills) or
+            quarantine
+        previous_day: {type: string, description: "with after_previous, the date or instant that it waits for, while that is not done"}
+        repair_command: {type: string, description: the command that repairs previous_day; absent while that day is under way}
         started_by: {type: string}
         at: {type: string, format: date-time}
         params: {type: object, additionalProperties: {type: string}}
