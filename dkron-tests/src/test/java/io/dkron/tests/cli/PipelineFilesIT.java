@@ -164,6 +164,94 @@ class PipelineFilesIT {
     }
 
     @Test
+    void theWorkspaceKeepsItsFilesForTheResumeAndTheFailureIsReportedOnce() throws IOException {
+        willMake("census", "download", "count", "publish", "complain");
+        apply("workspace.yaml");
+
+        JsonNode failed = run("census");
+        assertState(step(failed, "census-publish"), "failed");
+        assertThat(folder.resolve("failures.txt")).hasContent("failed: census-publish");
+
+        Files.createDirectory(folder.resolve("reports"));
+        expect(0, "chain", "resume", failed.path("id").asText());
+
+        assertState(awaitEnd("census", 1), "success");
+        assertThat(folder.resolve("reports/count.txt")).hasContent("100");
+        assertThat(api.executions("census-download")).hasSize(1);
+        assertThat(folder.resolve("failures.txt")).hasContent("failed: census-publish");
+        assertThat(apply("workspace.yaml").lines()).allMatch(line -> line.endsWith(" unchanged"));
+    }
+
+    @Test
+    void eachTileIsConvertedOnceAndTheResultsComeInOrder() throws IOException {
+        willMake("tiles", "find", "convert", "publish");
+        apply("for-each.yaml");
+
+        expect(0, "job", "run", "tiles");
+
+        for (String tile : List.of("north", "south", "east")) {
+            assertThat(folder.resolve(tile + ".png")).hasContent("converted");
+        }
+        assertThat(Api.parse(Files.readString(folder.resolve("index.json"))).findValuesAsText("file"))
+                .containsExactly("north.png", "south.png", "east.png");
+        assertThat(apply("for-each.yaml").lines()).allMatch(line -> line.endsWith(" unchanged"));
+    }
+
+    private void awaitTask(String key, String state) {
+        await().atMost(LONG)
+                .untilAsserted(() ->
+                        assertState(api.get("/v1/jobs/orders/tasks/" + key).json(), state));
+    }
+
+    @Test
+    void eachOrderRunsThePipelineAndARetryContinuesAtTheFailedStep() throws IOException {
+        willMake("orders", "charge", "ship");
+        apply("tasks.yaml");
+
+        expect(0, "task", "add", "orders", "order-17", "--payload", "{\"item\":\"lamp\"}");
+        awaitTask("order-17", "failed");
+        Files.createDirectory(folder.resolve("parcels"));
+        expect(0, "task", "add", "orders", "order-18", "--payload", "{\"item\":\"desk\"}");
+        expect(0, "task", "retry", "orders", "order-17");
+        awaitTask("order-17", "success");
+        awaitTask("order-18", "success");
+
+        assertThat(Files.readAllLines(folder.resolve("charged.txt"))).containsExactly("order-17", "order-18");
+        assertThat(folder.resolve("parcels/order-17.json")).hasContent("{\"item\":\"lamp\"}");
+        assertThat(folder.resolve("parcels/order-18.json")).hasContent("{\"item\":\"desk\"}");
+    }
+
+    @Test
+    void aDayWaitsForTheOneBeforeItAndOneRepairDoesThemAll() throws IOException {
+        willMake("ordered", "load");
+        Path days = folder.resolve("days");
+        Path file = Files.writeString(folder.resolve("ordered.yaml"), """
+        kind: pipeline
+        name: ordered
+        cron: 0 2 29 2 *
+        timezone: UTC
+        after_previous: true
+        steps: [{name: load, run: test -e %1$s && echo $DKRON_SCHEDULED_DATE >> %1$s}]
+        """.formatted(days));
+        expect(0, "apply", "-f", file.toString());
+        String repair = "dkron chain repair ordered --from 2016-02-29 --to 2016-02-29";
+
+        expect(0, "job", "backfill", "ordered", "--from=2016-02-29", "--to=2024-02-29", "--no-wait");
+
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(expect(0, "queue", "list", "--job", "ordered"))
+                        .contains("previous-day:2016-02-29", repair));
+        assertThat(expect(0, "job", "explain", "ordered")).contains("only after 2016-02-29", repair);
+        assertThat(expect(1, "chain", "repair", "ordered", "--from=2016-02-29", "--to=2024-02-29"))
+                .contains("not repaired: 3 days (1 failed, 2 waiting)");
+
+        Files.createFile(days);
+        expect(0, "chain", "repair", "ordered", "--from=2016-02-29", "--to=2024-02-29");
+
+        assertThat(Files.readAllLines(days)).containsExactly("2016-02-29", "2020-02-29", "2024-02-29");
+    }
+
+    @Test
     void theFoldedListCountsOnlyAToleratedFailureAsDone() throws IOException {
         willMake("folded", "a", "b");
         for (boolean allowed : List.of(true, false)) {
@@ -262,7 +350,8 @@ class PipelineFilesIT {
     @Test
     void theSchemaAcceptsTheExamplesAndFindsMistakes() throws IOException {
         Schema schema = SchemaRegistry.withDialect(Dialects.getDraft7()).getSchema(expect(0, "schema"));
-        for (String name : List.of("nightly-load.yaml", "branch.yaml", "deadline.yaml")) {
+        for (String name : List.of(
+                "nightly-load.yaml", "branch.yaml", "deadline.yaml", "workspace.yaml", "for-each.yaml", "tasks.yaml")) {
             assertThat(schema.validate(Files.readString(example(name)), InputFormat.YAML))
                     .as(name)
                     .isEmpty();
@@ -273,7 +362,11 @@ class PipelineFilesIT {
         assertThat(schema.validate(new String(Json.write(everyField), StandardCharsets.UTF_8), InputFormat.JSON))
                 .isEmpty();
 
+        assertThat(schema.validate("{name: a, when: {b: {not: [c]}}, hook: {when: {/d: {not: 1}}}}", InputFormat.YAML))
+                .isEmpty();
+
         for (String wrong : List.of(
+                "{name: a, when: {b: {nto: [c]}}}",
                 "{name: a, retires: 1}",
                 "[{name: a, timeout: soon}]",
                 "{kind: pipline, name: a}",
