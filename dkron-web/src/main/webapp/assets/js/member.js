@@ -6,7 +6,7 @@ import { say } from './words.js';
 /** The page warns about clocks that are off by more seconds than this. */
 export const CLOCK_LIMIT = 1;
 
-const OWN = ['bootstrap', 'dkron_node', 'dkron_node_name', 'dkron_rpc_addr', 'dkron_server', 'dkron_slots', 'dkron_version', 'expect', 'port', 'rpc_addr', 'server', 'version'];
+const OWN = ['bootstrap', 'dkron_node', 'dkron_node_name', 'dkron_rpc_addr', 'dkron_server', 'dkron_slots', 'dkron_version', 'dkron_workspaces', 'expect', 'port', 'rpc_addr', 'server', 'version'];
 
 /** Whether the member is a server. */
 export function isServer(member) {

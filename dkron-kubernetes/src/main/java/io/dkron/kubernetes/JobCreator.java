@@ -5,6 +5,7 @@ import io.dkron.core.access.KubernetesPolicy;
 import io.dkron.core.execution.KubernetesJobNames;
 import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunOrder;
+import io.dkron.core.execution.RunVariables;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.executor.Run.StopReason;
 import io.dkron.core.executor.RunContext;
@@ -117,9 +118,15 @@ final class JobCreator {
         if (restarted && accepted.isAfter(order.deadline())) {
             throw RunEndedException.notStarted("never started: the node was stopped until after its deadline");
         }
+        if (order.variables().run().containsKey(RunVariables.WORKSPACE)
+                && context.workspaceVolume().isEmpty()) {
+            throw RunEndedException.notStarted(
+                    "never started: a pod needs the node's workspace-volume for its workspace");
+        }
         requireSecrets();
         return api.create(
-                new JobFactory(order, config, context.killGrace(), context.traceParent()).create(template(), accepted));
+                new JobFactory(order, config, context.killGrace(), context.traceParent(), context.workspaceVolume())
+                        .create(template(), accepted));
     }
 
     private void requireSecrets() throws RunEndedException {

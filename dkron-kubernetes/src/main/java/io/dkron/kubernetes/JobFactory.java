@@ -5,6 +5,7 @@ import io.dkron.core.access.KubernetesPolicy;
 import io.dkron.core.execution.KubernetesJobNames;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunVariables;
+import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.KubernetesConfig;
 import io.dkron.core.job.ParameterUse;
 import io.fabric8.kubernetes.api.model.Container;
@@ -17,11 +18,13 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
+import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobTemplateSpec;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -34,7 +37,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Describes the Job of a run. It is suspended, so creating it starts nothing (protocol P49). Pure. */
-record JobFactory(RunOrder order, KubernetesConfig config, Duration killGrace, Optional<String> traceParent) {
+record JobFactory(
+        RunOrder order,
+        KubernetesConfig config,
+        Duration killGrace,
+        Optional<String> traceParent,
+        String workspaceVolume) {
     private static final String DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
     private static final String RESULT_FILE = "/dev/dkron-result";
     private static final String PAYLOAD_FILE = "/dkron-payload.json";
@@ -79,6 +87,29 @@ record JobFactory(RunOrder order, KubernetesConfig config, Duration killGrace, O
         if (order.variables().isTask()) {
             mountPayload(pod.getSpec(), main);
         }
+        workspace()
+                .ifPresent(folder -> mount(
+                        pod.getSpec(),
+                        main,
+                        new VolumeBuilder()
+                                .withName("dkron-workspace")
+                                .withNewPersistentVolumeClaim(workspaceVolume, false)
+                                .build(),
+                        new VolumeMountBuilder()
+                                .withMountPath(ContainerConfig.WORKSPACE_PATH)
+                                .withSubPath(folder)));
+        config.sharedMemory()
+                .ifPresent(bytes -> mount(
+                        pod.getSpec(),
+                        main,
+                        new VolumeBuilder()
+                                .withName("dkron-shm")
+                                .withNewEmptyDir()
+                                .withMedium("Memory")
+                                .withSizeLimit(quantity(bytes))
+                                .endEmptyDir()
+                                .build(),
+                        new VolumeMountBuilder().withMountPath("/dev/shm")));
         return new JobBuilder()
                 .withNewMetadataLike(jobMetadata(template))
                 .withName(name())
@@ -96,6 +127,16 @@ record JobFactory(RunOrder order, KubernetesConfig config, Duration killGrace, O
                 .withTemplate(pod)
                 .endSpec()
                 .build();
+    }
+
+    /** The name of its folder on the volume. */
+    private Optional<String> workspace() {
+        return Optional.ofNullable(order.variables().run().get(RunVariables.WORKSPACE))
+                .map(path -> Path.of(path).getFileName().toString());
+    }
+
+    private static Quantity quantity(long bytes) {
+        return new Quantity(bytes % 1024 == 0 ? bytes / 1024 + "Ki" : Long.toString(bytes));
     }
 
     private String name() {
@@ -165,9 +206,7 @@ record JobFactory(RunOrder order, KubernetesConfig config, Duration killGrace, O
         main.setTerminationMessagePath(RESULT_FILE);
         main.setTerminationMessagePolicy("File");
         Map<String, Quantity> resources = new TreeMap<>();
-        config.memory()
-                .ifPresent(bytes -> resources.put(
-                        "memory", new Quantity(bytes % 1024 == 0 ? bytes / 1024 + "Ki" : Long.toString(bytes))));
+        config.memory().ifPresent(bytes -> resources.put("memory", quantity(bytes)));
         config.nanoCpus().ifPresent(nanos -> resources.put("cpu", new Quantity(nanos / 1_000_000 + "m")));
         main.setResources(new ResourceRequirementsBuilder(main.getResources())
                 .addToLimits(resources)
@@ -180,6 +219,7 @@ record JobFactory(RunOrder order, KubernetesConfig config, Duration killGrace, O
         Map<String, EnvVar> all = new LinkedHashMap<>();
         BiConsumer<String, String> set = (name, value) -> all.put(name, new EnvVar(name, literal(value), null));
         order.variables().environment().forEach(set);
+        workspace().ifPresent(_ -> set.accept(RunVariables.WORKSPACE, ContainerConfig.WORKSPACE_PATH));
         all.remove(KubernetesPolicy.CHECKED); // the leader sets it for agents of 1.0.0
         traceParent.ifPresent(span -> set.accept("TRACEPARENT", span));
         if (order.variables().isTask()) {
@@ -205,27 +245,33 @@ record JobFactory(RunOrder order, KubernetesConfig config, Duration killGrace, O
     }
 
     private void mountPayload(PodSpec pod, Container main) {
-        pod.setVolumes(Stream.concat(
-                        pod.getVolumes().stream(),
-                        Stream.of(new VolumeBuilder()
-                                .withName(PAYLOAD_VOLUME)
-                                .withNewSecret()
-                                .withSecretName(name())
-                                .addNewItem()
-                                .withKey(RunSecret.PAYLOAD)
-                                .withPath(RunSecret.PAYLOAD)
-                                .endItem()
-                                .endSecret()
-                                .build()))
-                .toList());
+        mount(
+                pod,
+                main,
+                new VolumeBuilder()
+                        .withName(PAYLOAD_VOLUME)
+                        .withNewSecret()
+                        .withSecretName(name())
+                        .addNewItem()
+                        .withKey(RunSecret.PAYLOAD)
+                        .withPath(RunSecret.PAYLOAD)
+                        .endItem()
+                        .endSecret()
+                        .build(),
+                new VolumeMountBuilder()
+                        .withMountPath(PAYLOAD_FILE)
+                        .withSubPath(RunSecret.PAYLOAD)
+                        .withReadOnly(true));
+    }
+
+    /** In place of what the template mounts at that path. */
+    private static void mount(PodSpec pod, Container main, Volume volume, VolumeMountBuilder mount) {
+        pod.setVolumes(
+                Stream.concat(pod.getVolumes().stream(), Stream.of(volume)).toList());
         main.setVolumeMounts(Stream.concat(
-                        main.getVolumeMounts().stream(),
-                        Stream.of(new VolumeMountBuilder()
-                                .withName(PAYLOAD_VOLUME)
-                                .withMountPath(PAYLOAD_FILE)
-                                .withSubPath(RunSecret.PAYLOAD)
-                                .withReadOnly(true)
-                                .build()))
+                        main.getVolumeMounts().stream()
+                                .filter(other -> !mount.getMountPath().equals(other.getMountPath())),
+                        Stream.of(mount.withName(volume.getName()).build()))
                 .toList());
     }
 

@@ -193,6 +193,7 @@ final class LeaderComponents {
                 .on(Effect.AskAgent.class, dispatcher::ask)
                 .on(Effect.LocateRuns.class, dispatcher::locate)
                 .on(Effect.Cancel.class, dispatcher::cancel)
+                .on(Effect.DeleteWorkspace.class, dispatcher::deleteWorkspace)
                 .on(Effect.Acknowledge.class, dispatcher::acknowledge)
                 .on(Effect.Process.class, effect -> {
                     metrics.runs().beforeProcessors(effect.execution());

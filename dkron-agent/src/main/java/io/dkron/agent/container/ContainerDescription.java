@@ -9,7 +9,9 @@ import io.dkron.core.json.JsonNumber;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The body of the request that creates a run's container. It asks for no privilege, device or namespace of the host. */
 final class ContainerDescription {
@@ -39,7 +41,8 @@ final class ContainerDescription {
     }
 
     /** @param volumes with their real paths */
-    Map<String, Object> json(String node, List<Volume> volumes, String network) throws RunFailure {
+    Map<String, Object> json(ContainerHost host, List<Volume> volumes, String network) throws RunFailure {
+        String node = host.node();
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("Image", config.image().toString());
         String name = ContainerLabels.name(node, context.order());
@@ -55,14 +58,26 @@ final class ContainerDescription {
         json.put("Tty", false); // with a terminal the log has no frames
         json.put("StopSignal", command.stopSignal());
         json.put("StopTimeout", number(context.killGrace().toSeconds()));
-        json.put("HostConfig", hostConfig(volumes, network));
+        json.put(
+                "HostConfig",
+                hostConfig(
+                        Stream.concat(volumes.stream(), workspace(host.policy()).stream())
+                                .toList(),
+                        network));
         return json;
+    }
+
+    /** The node has chosen its path, so {@link MountGuard} need not allow it. */
+    private Optional<Volume> workspace(ContainerPolicy policy) {
+        return Optional.ofNullable(context.order().variables().run().get(RunVariables.WORKSPACE))
+                .map(path -> new Volume(path, ContainerConfig.WORKSPACE_PATH, true, policy.relabel() ? "z" : ""));
     }
 
     /** Each with its {@code =}: for a name alone, Podman would pass on the value in its own environment. */
     private List<String> environment(String name) throws RunFailure {
         Map<String, String> variables =
                 new LinkedHashMap<>(context.order().variables().environment());
+        variables.replace(RunVariables.WORKSPACE, ContainerConfig.WORKSPACE_PATH);
         context.traceParent().ifPresent(span -> variables.put("TRACEPARENT", span));
         if (context.order().variables().isTask()) {
             variables.put(RunVariables.PAYLOAD, "/" + PAYLOAD_FILE);
@@ -110,6 +125,7 @@ final class ContainerDescription {
             host.put("Memory", number(bytes));
             host.put("MemorySwap", number(bytes)); // the sum of both, so no swap
         });
+        config.sharedMemory().ifPresent(bytes -> host.put("ShmSize", number(bytes)));
         config.nanoCpus().ifPresent(nanos -> host.put("NanoCpus", number(nanos)));
         return host;
     }

@@ -94,8 +94,7 @@ final class ContainerStarter {
                     .orElseThrow(() -> RunFailure.notStarted("no such image: " + config.image()));
             try {
                 engine.create(
-                        name,
-                        new ContainerDescription(context, config, image, traits()).json(host.node(), volumes, network));
+                        name, new ContainerDescription(context, config, image, traits()).json(host, volumes, network));
             } catch (EngineException e) {
                 if (e.isNameTaken()) {
                     heldUpBy(e.getMessage()); // an earlier request of this run is still at work

@@ -1,5 +1,6 @@
 package io.dkron.agent.executor;
 
+import io.dkron.agent.libc.Libc;
 import io.dkron.agent.platform.CannotRunException;
 import io.dkron.agent.platform.PosixInterpreter;
 import io.dkron.agent.run.CommandExecutor;
@@ -30,6 +31,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Runs commands as processes that outlive the node. Each runs in a session of its own under the node's supervisor, and
@@ -90,6 +92,19 @@ public final class ShellExecutor implements CommandExecutor, AutoCloseable {
     @Override
     public Optional<String> trouble() {
         return host.flatMap(own -> own.supervisors().trouble());
+    }
+
+    @Override
+    public Optional<User> userOf(RunOrder order) throws CannotRunException, IOException {
+        String su = order.config().getOrDefault("su", "");
+        if (su.isEmpty() || Libc.GETEUID.attempt() != 0) { // only root can change the user, as the start will say
+            return Optional.empty();
+        }
+        Accounts.Account account = accounts.find(su);
+        List<Integer> groups = Stream.concat(Stream.of(account.gid()), account.groups().stream())
+                .map(Integer::parseUnsignedInt)
+                .toList();
+        return Optional.of(new User(account.name(), Integer.parseUnsignedInt(account.uid()), groups));
     }
 
     @Override

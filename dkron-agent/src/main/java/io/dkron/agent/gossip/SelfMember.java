@@ -29,6 +29,7 @@ public final class SelfMember {
             Member.KILL_GRACE_TAG,
             Member.KUBERNETES_TAG,
             Member.KUBERNETES_ONLY_TAG,
+            Member.WORKSPACE_VOLUME_TAG,
             KubernetesPolicy.NAMESPACES_TAG,
             KubernetesPolicy.TEMPLATES_TAG);
     private static final Set<String> RESERVED = Stream.concat(
@@ -39,6 +40,7 @@ public final class SelfMember {
                             "dkron_rpc_addr",
                             Member.SLOTS_TAG,
                             Member.NODE_TAG,
+                            Member.WORKSPACES_TAG,
                             Member.NAME_TAG,
                             "server",
                             "version",
@@ -112,6 +114,9 @@ public final class SelfMember {
         if (settings.bool(Setting.REPLACEABLE)) {
             tags.put(Member.REPLACEABLE_TAG, "true");
         }
+        if (!settings.string(Setting.WORKSPACE_VOLUME).isEmpty()) {
+            tags.put(Member.WORKSPACE_VOLUME_TAG, settings.string(Setting.WORKSPACE_VOLUME));
+        }
         Duration killGrace = settings.duration(Setting.KILL_GRACE);
         if (killGrace.compareTo(Member.DEFAULT_KILL_GRACE) > 0) {
             tags.put(Member.KILL_GRACE_TAG, GoDuration.format(killGrace));
@@ -129,6 +134,7 @@ public final class SelfMember {
         SortedMap<String, String> tags = new TreeMap<>(settings.tags());
         tags.keySet().removeAll(RESERVED);
         tags.put(Member.NODE_TAG, "true");
+        tags.put(Member.WORKSPACES_TAG, "true");
         tags.put(Member.NAME_TAG, name);
         tags.put("dkron_server", Boolean.toString(server));
         tags.put("dkron_version", version);

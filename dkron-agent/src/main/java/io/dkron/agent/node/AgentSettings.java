@@ -5,6 +5,7 @@ import io.dkron.agent.process.Installation;
 import io.dkron.agent.rpc.RpcSecurity;
 import io.dkron.agent.run.Runner;
 import io.dkron.agent.run.RunnerSettings;
+import io.dkron.agent.run.WorkspaceFolders;
 import io.dkron.core.config.HostPort;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
@@ -71,7 +72,10 @@ public record AgentSettings(
                 settings.integer(Setting.JOB_NICE),
                 settings.duration(Setting.KILL_GRACE),
                 settings.duration(Setting.STOP_TIMEOUT),
-                settings.duration(Setting.DRAIN_TIMEOUT));
+                settings.duration(Setting.DRAIN_TIMEOUT),
+                new WorkspaceFolders(
+                        settings.path(Setting.WORKSPACE_DIR).orElse(data.resolve("workspaces")),
+                        settings.string(Setting.WORKSPACE_VOLUME)));
         HostPort rpc = settings.rpcAddress();
         return new AgentSettings(
                 data.resolve("journal"),

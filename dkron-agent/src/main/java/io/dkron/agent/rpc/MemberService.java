@@ -5,6 +5,8 @@ import io.dkron.agent.rpc.proto.AcknowledgeRequest;
 import io.dkron.agent.rpc.proto.AcknowledgeResponse;
 import io.dkron.agent.rpc.proto.CancelRequest;
 import io.dkron.agent.rpc.proto.CancelResponse;
+import io.dkron.agent.rpc.proto.DeleteWorkspaceRequest;
+import io.dkron.agent.rpc.proto.DeleteWorkspaceResponse;
 import io.dkron.agent.rpc.proto.KeptLogsRequest;
 import io.dkron.agent.rpc.proto.KeptLogsResponse;
 import io.dkron.agent.rpc.proto.KnownRun;
@@ -76,6 +78,16 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
                                         request.getKeysList().stream()
                                                 .map(Messages::key)
                                                 .toList())
+                                .orElse(""))
+                        .build());
+    }
+
+    @Override
+    public void deleteWorkspace(DeleteWorkspaceRequest request, StreamObserver<DeleteWorkspaceResponse> observer) {
+        answer(
+                observer,
+                () -> DeleteWorkspaceResponse.newBuilder()
+                        .setRefusal(agent.deleteWorkspace(Messages.fence(request.getFence()), request.getId())
                                 .orElse(""))
                         .build());
     }

@@ -2,6 +2,8 @@ package io.dkron.agent.rpc;
 
 import io.dkron.agent.rpc.proto.AcknowledgeRequest;
 import io.dkron.agent.rpc.proto.CancelRequest;
+import io.dkron.agent.rpc.proto.DeleteWorkspaceRequest;
+import io.dkron.agent.rpc.proto.DeleteWorkspaceResponse;
 import io.dkron.agent.rpc.proto.KeptLogsRequest;
 import io.dkron.agent.rpc.proto.KeptLogsResponse;
 import io.dkron.agent.rpc.proto.ListRequest;
@@ -87,6 +89,15 @@ public final class RemoteMember {
         return call(
                 (stub, observer) -> stub.cancel(request.build(), observer),
                 (io.dkron.agent.rpc.proto.CancelResponse response) -> response.getRefusal());
+    }
+
+    /** The answer holds why the member refuses, or is empty. */
+    public CompletionStage<Reply<String>> deleteWorkspace(Fence fence, String id) {
+        DeleteWorkspaceRequest request = DeleteWorkspaceRequest.newBuilder()
+                .setFence(Messages.of(fence))
+                .setId(id)
+                .build();
+        return call((stub, observer) -> stub.deleteWorkspace(request, observer), DeleteWorkspaceResponse::getRefusal);
     }
 
     public CompletionStage<Reply<Listing>> list(Fence fence) {

@@ -5,15 +5,21 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunOrder;
+import io.dkron.core.execution.RunVariables;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.executor.Run;
 import io.dkron.core.executor.RunContext;
 import io.dkron.core.executor.RunResult;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -30,6 +36,7 @@ final class ActiveRun implements RunContext {
     private final InstantSource clock;
     private final boolean outlivesNode;
     private final AtomicReference<RunDetails> details = new AtomicReference<>(RunDetails.NONE);
+    private final CompletableFuture<Run.StopReason> stopRequest = new CompletableFuture<>();
     private Optional<Run> run = Optional.empty();
     private volatile Optional<Run.StopReason> stopWanted = Optional.empty();
     private volatile Optional<ResultValues> givenResult = Optional.empty();
@@ -42,7 +49,7 @@ final class ActiveRun implements RunContext {
             InstantSource clock,
             boolean outlivesNode) {
         this.accepted = accepted;
-        this.order = accepted.order().filled();
+        this.order = withWorkspacePath(accepted.order().filled(), settings.workspaces());
         this.output = output;
         this.masked = Optional.of(order.secrets())
                 .filter(secrets -> !secrets.isNone())
@@ -51,6 +58,36 @@ final class ActiveRun implements RunContext {
         this.workers = workers;
         this.clock = clock;
         this.outlivesNode = outlivesNode;
+    }
+
+    /** The executor gets the path in place of the two variables that are meant for the node. */
+    private static RunOrder withWorkspacePath(RunOrder order, WorkspaceFolders folders) {
+        RunVariables given = order.variables();
+        if (!given.run().containsKey(RunVariables.WORKSPACE_ID)) {
+            return order;
+        }
+        SortedMap<String, String> run = new TreeMap<>(given.run());
+        run.remove(RunVariables.WORKSPACE_NEW);
+        run.put(RunVariables.WORKSPACE, folders.directory() + File.separator + run.remove(RunVariables.WORKSPACE_ID));
+        return order.with(new RunVariables(run, given.params(), given.upstream(), given.payload()));
+    }
+
+    Optional<String> workspaceId() {
+        return Optional.ofNullable(accepted.order().variables().run().get(RunVariables.WORKSPACE_ID));
+    }
+
+    /** Whether its workspace must be prepared before it starts. A run that is taken over has started elsewhere. */
+    boolean needsWorkspace() {
+        return workspaceId().isPresent() && !order.key().isTransferred();
+    }
+
+    boolean mayCreateWorkspace() {
+        return "true".equals(accepted.order().variables().run().get(RunVariables.WORKSPACE_NEW));
+    }
+
+    /** Completes when it is first asked to end. */
+    CompletionStage<Run.StopReason> stopRequest() {
+        return stopRequest;
     }
 
     static Path directory(RunnerSettings settings, AcceptedRun accepted) {
@@ -83,6 +120,7 @@ final class ActiveRun implements RunContext {
     synchronized void stop(Run.StopReason reason) {
         stopWanted = stopWanted.or(() -> Optional.of(reason));
         run.ifPresent(r -> r.stop(reason));
+        stopRequest.complete(reason);
     }
 
     /**
@@ -171,6 +209,11 @@ final class ActiveRun implements RunContext {
     @Override
     public Duration killGrace() {
         return settings.killGrace();
+    }
+
+    @Override
+    public String workspaceVolume() {
+        return settings.workspaces().volume();
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.dkron.agent.run;
 
+import io.dkron.agent.disk.DurableText;
 import io.dkron.agent.journal.AcceptedRun;
 import io.dkron.agent.journal.Journal;
 import io.dkron.agent.log.VisibleText;
+import io.dkron.agent.telemetry.TracedExecutor;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.ResultValues;
@@ -18,10 +20,12 @@ import io.dkron.core.executor.RunResult;
 import io.dkron.core.job.JobScript;
 import io.dkron.core.job.KubernetesConfig;
 import io.dkron.core.job.SecretUse;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -40,6 +44,8 @@ import java.util.function.Predicate;
 final class ActiveRuns {
     private static final Logger LOG = System.getLogger(Runner.class.getName());
     private static final Duration LOOK_EACH = Duration.ofMillis(100);
+    /** A file in the run's directory. Without it, an executor that adopts the run might start it with no workspace. */
+    private static final String WORKSPACE_READY = "workspace-ready";
 
     private final Journal journal;
     private final Map<String, Executor> executors;
@@ -48,6 +54,7 @@ final class ActiveRuns {
     private final ScheduledExecutorService runWorkers;
     private final InstantSource clock;
     private final RunOutputs outputs;
+    private final WorkspaceManager workspaces;
     private final ResultWriter results;
     private final Map<RunKey, ActiveRun> runs = new ConcurrentHashMap<>();
     /** The executors may be closed. A run that has not begun stays open in the journal, for the node's next start. */
@@ -74,6 +81,7 @@ final class ActiveRuns {
         this.runWorkers = runWorkers;
         this.clock = clock;
         this.outputs = new RunOutputs(journal, settings, workers, clock, this::files);
+        this.workspaces = new WorkspaceManager(settings.workspaces(), workers, clock, runs.values());
         this.results = new ResultWriter(journal, workers, runs::size, reports -> {
             reports.forEach(this::written);
             onResults.run();
@@ -82,6 +90,10 @@ final class ActiveRuns {
 
     RunOutputs outputs() {
         return outputs;
+    }
+
+    WorkspaceManager workspaces() {
+        return workspaces;
     }
 
     private Collection<OutputFile> files() {
@@ -118,6 +130,30 @@ final class ActiveRuns {
 
     /** Starts a run even if its leader was replaced since, because the new leader finds it open (protocol P1). */
     void begin(ActiveRun run) {
+        if (!run.needsWorkspace()) {
+            start(run);
+            return;
+        }
+        workspaces
+                .prepare(run, executor(run.order()).map(TracedExecutor::unwrap))
+                .thenAcceptAsync(
+                        refusal -> refusal.ifPresentOrElse(why -> refuse(run, why), () -> start(run)), runWorkers);
+    }
+
+    private void refuse(ActiveRun run, WorkspaceManager.Refusal refusal) {
+        if (!stopped) {
+            refusal.details().values().forEach(run::describe);
+            Instant now = clock.instant();
+            ExecutionState state =
+                    refusal.reason() == Reason.CANCELLED ? ExecutionState.CANCELLED : ExecutionState.FAILED;
+            ended(
+                    run,
+                    new RunResult(
+                            state, now, now, "never started: " + refusal.why(), Termination.of(refusal.reason())));
+        }
+    }
+
+    private void start(ActiveRun run) {
         if (stopped) {
             return;
         }
@@ -147,12 +183,17 @@ final class ActiveRuns {
                 if (run.outlivesNode() || order.keep().isPresent()) {
                     run.directory(); // the output must outlast the node, or the result
                 }
+                if (run.needsWorkspace()) {
+                    DurableText.replace(run.directory().resolve(WORKSPACE_READY), "");
+                }
                 Run started = executor.get().start(run);
                 if (!stopped) { // else it may have failed only because its executor was closed meanwhile
                     follow(run, started);
                 }
             }
-        } catch (RuntimeException | Error e) { // as for a missing class or thread; nothing else would end the run
+        } catch (IOException
+                | RuntimeException
+                | Error e) { // as for a missing class or thread; nothing else would end the run
             if (order.secrets().isNone()) {
                 LOG.log(Level.ERROR, "executor failed to start a run executor=" + VisibleText.of(order.executor()), e);
             } else { // the exception may tell them
@@ -179,6 +220,10 @@ final class ActiveRuns {
                 run.describe(RunDetails.RELEASED, "true"); // another node may still have the executor
             }
             fail(run, Reason.OUTCOME_UNKNOWN, missing(order));
+            return;
+        }
+        if (run.needsWorkspace() && !Files.exists(run.directory().resolve(WORKSPACE_READY))) {
+            fail(run, Reason.NODE_STOPPED, "the node was restarted while it prepared the workspace");
             return;
         }
         Optional<Run> found = executor.get().adopt(run);
@@ -224,6 +269,7 @@ final class ActiveRuns {
         explainBrokenPipe(run, result.termination());
         run.endOutput();
         outputs.ended(run);
+        run.workspaceId().ifPresent(workspaces::touch);
         results.add(() -> report(run, result));
     }
 

@@ -18,6 +18,9 @@ public interface Agent {
     /** Ends runs; unknown ones are ignored. @return why the node refuses; empty when it does not */
     Optional<String> cancel(Fence fence, Collection<RunKey> keys);
 
+    /** Begins to delete a workspace; an unknown one is ignored. @return why the node refuses; empty when it does not */
+    Optional<String> deleteWorkspace(Fence fence, String id);
+
     /** The runs that this node knows. */
     Listing list(Fence fence);
 

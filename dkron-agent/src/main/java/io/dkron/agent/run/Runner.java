@@ -98,6 +98,7 @@ public final class Runner implements Agent {
         journal.open().forEach(active::adopt);
         executors.values().forEach(Executor::recovered);
         outputs.start();
+        active.workspaces().start();
     }
 
     /** See {@link CommandExecutor#prepare}. */
@@ -221,6 +222,13 @@ public final class Runner implements Agent {
         return Optional.empty();
     }
 
+    @Override
+    public Optional<String> deleteWorkspace(Fence fence, String id) {
+        synchronized (accepting) {
+            return stale(fence).or(() -> active.workspaces().delete(id));
+        }
+    }
+
     // ---- questions
 
     @Override
@@ -319,6 +327,7 @@ public final class Runner implements Agent {
         Duration patience = mode == StopMode.WAIT ? settings.drainTimeout() : settings.stopTimeout();
         boolean ended = active.end(bound, patience);
         outputs.stop();
+        active.workspaces().stop();
         executors.values().forEach(Runner::close);
         return !ended;
     }

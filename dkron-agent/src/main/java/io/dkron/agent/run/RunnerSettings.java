@@ -29,7 +29,8 @@ public record RunnerSettings(
         int nice,
         Duration killGrace,
         Duration stopTimeout,
-        Duration drainTimeout) {
+        Duration drainTimeout,
+        WorkspaceFolders workspaces) {
     public RunnerSettings {
         Objects.requireNonNull(directory, "directory");
         Objects.requireNonNull(kept, "kept");
@@ -41,7 +42,7 @@ public record RunnerSettings(
         }
     }
 
-    /** Settings with which runs have the priority of the node. */
+    /** Settings with which runs have the priority of the node, and workspaces are beside {@code directory}. */
     public RunnerSettings(
             Path directory,
             int outputLimit,
@@ -52,7 +53,18 @@ public record RunnerSettings(
             Duration killGrace,
             Duration stopTimeout,
             Duration drainTimeout) {
-        this(directory, outputLimit, outputMax, kept, keptMax, mostRuns, 0, killGrace, stopTimeout, drainTimeout);
+        this(
+                directory,
+                outputLimit,
+                outputMax,
+                kept,
+                keptMax,
+                mostRuns,
+                0,
+                killGrace,
+                stopTimeout,
+                drainTimeout,
+                new WorkspaceFolders(directory.resolveSibling("workspaces"), ""));
     }
 
     /** The defaults. */

@@ -136,6 +136,11 @@ public final class TracedExecutor implements Executor, AutoCloseable {
         }
 
         @Override
+        public String workspaceVolume() {
+            return run.workspaceVolume();
+        }
+
+        @Override
         public int nice() {
             return run.nice();
         }

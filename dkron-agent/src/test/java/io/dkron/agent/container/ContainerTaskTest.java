@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.agent.run.TestNode;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
+import io.dkron.core.execution.RunVariables;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -23,7 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an engine gets for a task. */
+/** What an engine gets for a task or a step. */
 class ContainerTaskTest {
     private static final String CREATE = "POST /v1.56/containers/create";
     private static final String UPLOAD = "PUT /v1.56/containers/c1/archive";
@@ -117,6 +118,19 @@ class ContainerTaskTest {
                         .error())
                 .contains("no space left");
         assertThat(calls).doesNotContain(START);
+    }
+
+    @Test
+    void aStepGetsItsWorkspaceAndSharedMemory() throws IOException {
+        RunOrder order = TestNode.order("docker", "image", "app", "shm_size", "1GB")
+                .with(RunVariables.NONE.with(RunVariables.WORKSPACE_ID, "0a").with(RunVariables.WORKSPACE_NEW, "true"));
+
+        assertThat(run(order).error()).isEmpty();
+
+        assertThat(bodies.get(CREATE))
+                .contains("DKRON_WORKSPACE=/dkron-workspace", "\"Target\":\"/dkron-workspace\"", "\"ReadOnly\":false")
+                .contains("\"Source\":\"" + directory.resolve("workspaces/0a") + "\"", "\"ShmSize\":1073741824")
+                .doesNotContain("DKRON_WORKSPACE_");
     }
 
     @Test

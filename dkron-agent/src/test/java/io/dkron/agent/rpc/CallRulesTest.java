@@ -24,6 +24,7 @@ class CallRulesTest {
     private static final Map<String, String> RULES = Map.ofEntries(
             Map.entry("dkron.rpc.Member/Run", ORDERS),
             Map.entry("dkron.rpc.Member/Cancel", ORDERS),
+            Map.entry("dkron.rpc.Member/DeleteWorkspace", ORDERS),
             Map.entry("dkron.rpc.Member/List", ORDERS),
             Map.entry("dkron.rpc.Member/Acknowledge", ORDERS),
             Map.entry("dkron.rpc.Member/Output", ORDERS),

@@ -237,6 +237,11 @@ class HandOverTest {
         public void acknowledge(Collection<RunKey> keys) {}
 
         @Override
+        public Optional<String> deleteWorkspace(Fence fence, String id) {
+            return Optional.of("not deleted: " + id);
+        }
+
+        @Override
         public KeptJobs keptLogs(Fence fence, Collection<String> drop) {
             return new KeptJobs("", Set.of());
         }

@@ -58,6 +58,7 @@ class PriorityTest {
                 nice,
                 second,
                 second,
-                second);
+                second,
+                new WorkspaceFolders(directory.resolve("workspaces"), ""));
     }
 }

@@ -49,7 +49,7 @@ public final class ConfigurationReference {
             | where | `1MB` is | units |
             |---|---|---|
             | settings | 1,000,000 bytes | `B`; `kB`, `MB`, `GB` (powers of 1000); `KiB`, `MiB`, `GiB` (powers of 1024); whole numbers only |
-            | a job's `mem_limit` and `keep_logs.size` | 1,048,576 bytes | `B`; `KB`, `MB`, `GB`, `TB`, also without the `B` (powers of 1024); fractions too |
+            | a job's `mem_limit`, `shm_size` and `keep_logs.size` | 1,048,576 bytes | `B`; `KB`, `MB`, `GB`, `TB`, also without the `B` (powers of 1024); fractions too |
 
             """;
 

@@ -56,6 +56,11 @@ public final class ChainRunIds {
                 + hash(head.uid() + "/" + head.run().orElseThrow().group()).substring(0, ROOT_LENGTH);
     }
 
+    /** Whether {@link #workspace} can return this name. It cannot return those of ordinary folders, such as {@code db} or {@code 2024}. */
+    public static boolean isWorkspace(String name) {
+        return name.matches(FORM.pattern() + "-[0-9a-f]{12}");
+    }
+
     /** What the names of the job's {@link PeriodJoin}s begin with. */
     public static String periods(String jobUid) {
         return hash(jobUid) + "/";

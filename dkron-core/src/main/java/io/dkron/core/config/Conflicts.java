@@ -1,5 +1,6 @@
 package io.dkron.core.config;
 
+import io.dkron.core.execution.Workspace;
 import io.dkron.core.notification.ChatFormat;
 import io.dkron.core.notification.HttpHeader;
 import io.dkron.core.notification.NoticeRoute;
@@ -9,6 +10,7 @@ import io.dkron.core.template.Template;
 import io.dkron.core.text.WebAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,6 +61,7 @@ final class Conflicts {
         tls();
         notifications();
         containerMounts();
+        workspaces();
         new KubernetesSettingsChecker(settings, (setting, why) -> problems.add(origin(setting), why)).check();
     }
 
@@ -169,6 +172,29 @@ final class Conflicts {
                 .forEach(name -> problems.add(
                         origin(Setting.CONTAINER_VOLUMES),
                         "must list names of volumes, such as cache or jobs-*, not \"" + name + "\""));
+    }
+
+    private void workspaces() {
+        String volume = settings.string(Setting.WORKSPACE_VOLUME);
+        Optional<Path> folder = settings.path(Setting.WORKSPACE_DIR).map(Path::normalize);
+        if (!volume.isEmpty()) {
+            problems.unless(
+                            Workspace.isValidVolume(volume),
+                            origin(Setting.WORKSPACE_VOLUME),
+                            "must be a name of up to 63 lower-case letters, digits, dots and hyphens, not \"" + volume
+                                    + "\"")
+                    .unless(
+                            folder.isPresent(),
+                            origin(Setting.WORKSPACE_VOLUME),
+                            "needs workspace-dir, the folder at which the volume is mounted");
+        }
+        for (String mount : settings.list(Setting.CONTAINER_MOUNTS)) {
+            problems.unless(
+                    folder.filter(path -> (path + "/").startsWith(mount.replaceFirst("/*$", "/")))
+                            .isEmpty(),
+                    origin(Setting.WORKSPACE_DIR),
+                    "must be outside of container-mounts, or any container could mount all workspaces");
+        }
     }
 
     private void pathPrefix() {

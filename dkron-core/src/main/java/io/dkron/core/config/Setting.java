@@ -154,6 +154,16 @@ public enum Setting {
             "how much lower the CPU priority of shell jobs is than the node's, as for nice; 0 for the same",
             0,
             19),
+    WORKSPACE_DIR(
+            "workspace-dir",
+            SettingType.PATH,
+            "",
+            "folder that holds the workspaces of pipelines, and nothing else; default: workspaces in the data directory"),
+    WORKSPACE_VOLUME(
+            "workspace-volume",
+            SettingType.STRING,
+            "",
+            "name of the shared volume that is mounted at workspace-dir; nodes and workers with the same name share workspaces"),
     CONTAINER_SOCKET(
             "container-socket",
             SettingType.PATH,

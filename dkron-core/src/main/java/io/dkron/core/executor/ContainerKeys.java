@@ -31,6 +31,7 @@ public final class ContainerKeys {
                 key("cwd", "Working directory in the container."),
                 key("user", "user or user:group in the container, as names or numbers."),
                 key("mem_limit", "Limit of memory, such as 512MB; the container is killed above it."),
+                key("shm_size", "Size of /dev/shm, such as 1GB; what it holds counts towards mem_limit."),
                 key("cpus", "How many cores it may use, such as 0.5."),
                 key("network", "One of the node's container-networks; by default the first."),
                 key("pull", "When to pull the image: missing (the default), always or never."),
@@ -60,6 +61,7 @@ public final class ContainerKeys {
                 shared("env"),
                 shared(SecretUse.VARIABLES),
                 shared("mem_limit"),
+                shared("shm_size"),
                 shared("cpus"),
                 key(
                         "start_timeout",

@@ -53,6 +53,11 @@ public interface RunContext {
         return 0;
     }
 
+    /** The node's setting {@code workspace-volume}; empty if its workspaces are not on a shared volume. */
+    default String workspaceVolume() {
+        return "";
+    }
+
     /** The span of this run, as the header {@code traceparent} names it; empty if the node sends no traces. */
     default Optional<String> traceParent() {
         return Optional.empty();

@@ -18,6 +18,7 @@ import java.util.Set;
  * @param init false if the job's program must be the container's first process
  * @param cwd empty for that of the image; likewise {@code user}
  * @param memory in bytes
+ * @param sharedMemory the size of {@code /dev/shm} in bytes
  * @param nanoCpus in billionths of a core
  * @param network empty for the node's default
  * @param registrySecret name of the secret with the registry's login; empty for none
@@ -33,6 +34,7 @@ public record ContainerConfig(
         String cwd,
         String user,
         OptionalLong memory,
+        OptionalLong sharedMemory,
         OptionalLong nanoCpus,
         String network,
         PullPolicy pull,
@@ -40,6 +42,8 @@ public record ContainerConfig(
         Duration startTimeout) {
     public static final String EXECUTOR = "docker";
     public static final String REGISTRY_SECRET = "registry_secret";
+    /** Where containers and pods have their workspace. */
+    public static final String WORKSPACE_PATH = "/dkron-workspace";
     /** The default {@code start_timeout} of a job without a timeout. */
     public static final Duration START_TIMEOUT = Duration.ofMinutes(5);
     /** All keys of {@code executor_config}. */
@@ -56,6 +60,7 @@ public record ContainerConfig(
             "cwd",
             "user",
             "mem_limit",
+            "shm_size",
             "cpus",
             "network",
             "pull",

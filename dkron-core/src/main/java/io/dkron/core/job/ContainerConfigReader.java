@@ -56,7 +56,8 @@ final class ContainerConfigReader {
         List<Volume> volumes = volumes();
         String cwd = matching("cwd", "/\\P{Cntrl}*", "an absolute path");
         String user = matching("user", "[\\w.$-]+(:[\\w.$-]+)?", "user or user:group");
-        OptionalLong memory = memory();
+        OptionalLong memory = size("mem_limit");
+        OptionalLong sharedMemory = sharedMemory(memory);
         OptionalLong cpus = cpus();
         PullPolicy pull = pull();
         Duration startTimeout = startTimeout();
@@ -72,6 +73,7 @@ final class ContainerConfigReader {
                 cwd,
                 user,
                 memory,
+                sharedMemory,
                 cpus,
                 text("network"),
                 pull,
@@ -93,13 +95,15 @@ final class ContainerConfigReader {
                     "the name of an image, such as alpine:3.20");
         }
         boolean shell = usesShell();
+        OptionalLong memory = size("mem_limit");
         KubernetesConfig read = new KubernetesConfig(
                 template,
                 text("image"),
                 command(shell),
                 shell,
                 ShellEnv.parse(config.getOrDefault("env", "")),
-                memory(),
+                memory,
+                sharedMemory(memory),
                 cpus(),
                 startTimeout());
         SecretUse.check(KubernetesConfig.EXECUTOR, config, "", problems);
@@ -163,10 +167,17 @@ final class ContainerConfigReader {
         return volumes;
     }
 
-    private OptionalLong memory() {
-        return text("mem_limit").isEmpty()
+    /** Files in {@code /dev/shm} count as the container's memory. */
+    private OptionalLong sharedMemory(OptionalLong memory) {
+        OptionalLong shared = size("shm_size");
+        expect(shared.orElse(0) <= memory.orElse(Long.MAX_VALUE), "shm_size", "at most mem_limit, which includes it");
+        return shared;
+    }
+
+    private OptionalLong size(String key) {
+        return text(key).isEmpty()
                 ? OptionalLong.empty()
-                : ByteSize.parse(text("mem_limit"), complaint("mem_limit")).stream()
+                : ByteSize.parse(text(key), complaint(key)).stream()
                         .mapToLong(Long::longValue)
                         .findFirst();
     }

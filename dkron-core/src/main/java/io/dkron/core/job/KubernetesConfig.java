@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param image empty for that of the template
  * @param command the script if {@code shell} is set; empty for the command of the template or image
  * @param memory in bytes
+ * @param sharedMemory the size of {@code /dev/shm} in bytes
  * @param nanoCpus in billionths of a core
  */
 public record KubernetesConfig(
@@ -27,6 +28,7 @@ public record KubernetesConfig(
         boolean shell,
         List<Map.Entry<String, String>> env,
         OptionalLong memory,
+        OptionalLong sharedMemory,
         OptionalLong nanoCpus,
         Duration startTimeout) {
     public static final String EXECUTOR = "kubernetes";
@@ -43,6 +45,7 @@ public record KubernetesConfig(
             "env",
             SecretUse.VARIABLES,
             "mem_limit",
+            "shm_size",
             "cpus",
             "start_timeout",
             NAMESPACE,
@@ -61,7 +64,9 @@ public record KubernetesConfig(
     /** @param jobTimeout the job's own {@code timeout}, which the default {@code start_timeout} must not cut */
     public static Validated<KubernetesConfig> parse(Map<String, String> config, Optional<Duration> jobTimeout) {
         Map<String, String> converted = new TreeMap<>(config); // users of Kubernetes write 512Mi and 500m
-        converted.computeIfPresent("mem_limit", (key, size) -> size.strip().replaceFirst("(?<=\\d[KMGT])i$", "B"));
+        for (String name : List.of("mem_limit", "shm_size")) {
+            converted.computeIfPresent(name, (key, size) -> size.strip().replaceFirst("(?<=\\d[KMGT])i$", "B"));
+        }
         converted.computeIfPresent(
                 "cpus",
                 (key, cpus) -> cpus.strip().matches("\\d{1,7}m")

@@ -34,6 +34,19 @@ class ContainerConfigTest {
         return JobJson.parse(job, JobJson.Reading.of(Profile.V4, name -> false)).definition();
     }
 
+    @Test
+    void sharedMemoryMustFitIntoTheMemoryLimit() {
+        assertThat(ContainerConfig.parse(Map.of("image", "a", "shm_size", "1GB", "mem_limit", "1GB"))
+                        .orThrow()
+                        .sharedMemory())
+                .hasValue(1 << 30);
+        assertThat(KubernetesConfig.parse(Map.of("image", "a", "shm_size", "2Gi", "mem_limit", "1Gi"))
+                        .problems())
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.field() + " " + problem.message())
+                        .startsWith("shm_size must be at most mem_limit"));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "alpine, alpine, latest, docker.io",
@@ -69,6 +82,8 @@ class ContainerConfigTest {
                 "cwd|relative",
                 "user|a b",
                 "mem_limit|much",
+                "shm_size|much",
+                "shm_size|0",
                 "cpus|0",
                 "cpus|1e9",
                 "pull|often",

@@ -36,6 +36,9 @@ public interface AgentCalls {
     /** Tells the member to end these runs. Completes with the reason if it could not be told, else empty. */
     CompletionStage<Optional<String>> cancel(Fence fence, String node, List<RunKey> keys);
 
+    /** Tells the member to delete a workspace. Completes with the reason if it could not be told, else empty. */
+    CompletionStage<Optional<String>> deleteWorkspace(Fence fence, String node, String id);
+
     /** Tells the member that it may delete these runs. If this call is lost, no harm is done. */
     void acknowledge(String node, List<RunKey> keys);
 

@@ -1,10 +1,13 @@
 package io.dkron.server.leader;
 
+import io.dkron.agent.log.VisibleText;
 import io.dkron.agent.telemetry.Span;
 import io.dkron.agent.telemetry.Traces;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
 import io.dkron.core.execution.RunOrder;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -25,6 +28,7 @@ import java.util.function.UnaryOperator;
  * worker threads, and an agent that hangs delays only its own calls.
  */
 public final class Dispatcher {
+    private static final Logger LOG = System.getLogger(Dispatcher.class.getName());
     private static final long RETRY_CONFIRMING = Duration.ofMillis(50).toNanos();
 
     private final AgentCalls agents;
@@ -153,6 +157,20 @@ public final class Dispatcher {
                         .thenAccept(failure ->
                                 failure.ifPresent(why -> tell(now -> new Event.AgentUnreachable(now, node, why)))),
                 why -> tell(now -> new Event.AgentUnreachable(now, node, why)));
+    }
+
+    /** Tells a member to delete a workspace. It is not told again. */
+    public void deleteWorkspace(Effect.DeleteWorkspace effect) {
+        Consumer<String> failed = why -> LOG.log(
+                Level.INFO,
+                "workspace left to expire id={0} node={1} cause={2}",
+                effect.id(),
+                effect.node(),
+                VisibleText.quoted(why));
+        work(
+                () -> agents.deleteWorkspace(effect.fence(), effect.node(), effect.id())
+                        .thenAccept(failure -> failure.ifPresent(failed)),
+                failed);
     }
 
     /** Tells a member that it may delete runs. */

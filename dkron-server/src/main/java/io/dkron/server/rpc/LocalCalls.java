@@ -70,6 +70,15 @@ final class LocalCalls implements AgentCalls {
     }
 
     @Override
+    public CompletionStage<Optional<String>> deleteWorkspace(Fence fence, String node, String id) {
+        try {
+            return CompletableFuture.completedStage(agent.get().deleteWorkspace(fence, id));
+        } catch (RuntimeException e) {
+            return CompletableFuture.completedStage(Optional.of(e.toString()));
+        }
+    }
+
+    @Override
     public CompletionStage<Optional<Set<String>>> keptLogs(Fence fence, String node, Set<String> drop) {
         if (!node.equals(self)) {
             return CompletableFuture.completedStage(Optional.empty());

@@ -149,6 +149,17 @@ public final class RemoteCalls implements AgentCalls, AutoCloseable {
     }
 
     @Override
+    public CompletionStage<Optional<String>> deleteWorkspace(Fence fence, String node, String id) {
+        return node.equals(self)
+                ? own.deleteWorkspace(fence, node, id)
+                : ask(
+                        node,
+                        member -> member.deleteWorkspace(fence, id),
+                        refusal -> Optional.of(refusal).filter(r -> !r.isEmpty()),
+                        Optional::of);
+    }
+
+    @Override
     public CompletionStage<Optional<Set<String>>> keptLogs(Fence fence, String node, Set<String> drop) {
         return node.equals(self)
                 ? own.keptLogs(fence, node, drop)

@@ -132,6 +132,11 @@ class DispatcherTest {
         }
 
         @Override
+        public CompletionStage<Optional<String>> deleteWorkspace(Fence fence, String node, String id) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+
+        @Override
         public CompletionStage<Optional<Set<String>>> keptLogs(Fence fence, String node, Set<String> drop) {
             return CompletableFuture.completedStage(Optional.of(Set.of()));
         }

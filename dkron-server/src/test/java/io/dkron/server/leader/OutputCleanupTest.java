@@ -69,6 +69,11 @@ class OutputCleanupTest {
 
     private final class Calls implements AgentCalls {
         @Override
+        public CompletionStage<Optional<String>> deleteWorkspace(Fence fence, String node, String id) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+
+        @Override
         public CompletionStage<Optional<Set<String>>> keptLogs(Fence fence, String node, Set<String> drop) {
             if (!kept.containsKey(node)) {
                 return CompletableFuture.completedStage(Optional.empty());

@@ -145,6 +145,11 @@ class MemberOutputsTest {
         }
 
         @Override
+        public Optional<String> deleteWorkspace(Fence fence, String id) {
+            return Optional.of("not deleted: " + id);
+        }
+
+        @Override
         public KeptJobs keptLogs(Fence fence, Collection<String> drop) {
             throw new AssertionError("not asked");
         }

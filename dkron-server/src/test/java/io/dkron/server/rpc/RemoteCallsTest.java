@@ -128,6 +128,16 @@ class RemoteCallsTest {
     }
 
     @Test
+    void theDeletionOfAWorkspaceReachesItsMemberWhoCanRefuse() {
+        for (String node : List.of("s1", "a1")) {
+            assertThat(calls.deleteWorkspace(FENCE, node, "0a")
+                            .toCompletableFuture()
+                            .join())
+                    .contains("not deleted: 0a");
+        }
+    }
+
+    @Test
     void membersAreAskedWhichJobsTheyKeepOutputsOf() {
         for (String node : List.of("s1", "a1")) {
             assertThat(calls.keptLogs(FENCE, node, Set.of("uid2"))
@@ -183,6 +193,11 @@ class RemoteCallsTest {
         @Override
         public Listing list(Fence fence) {
             return new Listing("", Optional.empty(), List.of("journal"), List.of());
+        }
+
+        @Override
+        public Optional<String> deleteWorkspace(Fence fence, String id) {
+            return Optional.of("not deleted: " + id);
         }
 
         @Override
