@@ -117,7 +117,12 @@ public final class ExecutionJson {
             runStatus.ifPresent(status -> json.text("run_status", status.text()));
             terminationAndCallers(json, e);
             e.input().backfill().ifPresent(id -> json.text("backfill", id));
-            e.input().task().ifPresent(task -> json.text("task", task.key()));
+            e.input()
+                    .task()
+                    .ifPresent(task -> TaskInput.itemIndex(task.key())
+                            .ifPresentOrElse(
+                                    index -> json.number("item", index).text("item_of", Long.toString(task.sequence())),
+                                    () -> json.text("task", task.key())));
             if (e.repeats() > 0) {
                 json.number("lost_attempts", e.repeats());
             }

@@ -46,8 +46,9 @@ final class CallDoubts {
         }
     }
 
-    /** Tasks have defaults for {@code method} and {@code expectCode}, which the job's other runs lack. */
+    /** Tasks and items have defaults for {@code method} and {@code expectCode}, which the job's other runs lack. */
     private static boolean runsOnlyTasks(JobDefinition job) {
-        return job.isSet(JobFields.TASKS) && !job.startsByItself() && !job.isSet(JobFields.HOOK);
+        return job.isSet(JobFields.FOR_EACH)
+                || (job.takesTasks() && !job.startsByItself() && !job.isSet(JobFields.HOOK));
     }
 }

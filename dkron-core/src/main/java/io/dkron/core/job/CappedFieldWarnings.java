@@ -16,7 +16,9 @@ final class CappedFieldWarnings {
         }
         AttemptTimeout.ofJob(job).ifPresent(timeout -> timeouts(job, timeout, warnings));
         job.get(JobFields.TASKS)
-                .filter(tasks -> tasks.parallel() != TaskPolicy.DEFAULT.parallel() && tasks.parallel() > tasks.limit())
+                .filter(tasks -> job.takesTasks()
+                        && tasks.parallel() != TaskPolicy.DEFAULT.parallel()
+                        && tasks.parallel() > tasks.limit())
                 .ifPresent(tasks -> warnings.add(
                         "tasks.limit",
                         "tasks.limit counts running tasks too, so it cuts tasks.parallel to " + tasks.limit()));

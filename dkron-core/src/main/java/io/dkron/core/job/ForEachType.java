@@ -11,7 +11,7 @@ import java.util.Optional;
 /** The type of the job field {@code for_each}. */
 final class ForEachType extends FieldType<Optional<ForEach>> {
     private static final ValueSchema SCHEMA = ValueSchema.object(
-            new Key("job", ValueSchema.TEXT, "Parent", "The parent whose result has the list."),
+            new Key("job", ValueSchema.TEXT.format("job"), "Parent", "The parent whose result has the list."),
             new Key("key", ValueSchema.TEXT, "Key", "The key of that result. Its value is a JSON array."));
     private static final List<String> KEYS = SCHEMA.keyNames();
 

@@ -107,7 +107,7 @@ public final class ChainRunExplainer {
 
     /** Why a chain run that has ended cannot simply be continued (protocol P52). */
     public Optional<ChangedDay> changedDay(ChainRun run, Collection<ChainStep> steps) {
-        if (run.finishedAt().isEmpty()) {
+        if (run.finishedAt().isEmpty() || run.isForTask()) {
             return Optional.empty();
         }
         // Also the jobs that it has no step for, since a renamed one may have the only undone work.
@@ -273,8 +273,9 @@ public final class ChainRunExplainer {
                                 || isRepaired(run, steps));
     }
 
+    /** That of a task has no day to repair. Only a retry of the task continues it. */
     private static boolean isBroken(ChainRun run) {
-        return run.finishedAt().isPresent() && run.state() != ChainRun.State.SUCCESS;
+        return run.finishedAt().isPresent() && run.state() != ChainRun.State.SUCCESS && !run.isForTask();
     }
 
     /** A failed chain run is kept longer than the successful one that repeated it. */

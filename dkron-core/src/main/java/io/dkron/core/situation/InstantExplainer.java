@@ -314,7 +314,8 @@ final class InstantExplainer {
         Map<Long, List<Execution>> groups = new TreeMap<>(Comparator.<Long, Boolean>comparing(decisive::contains)
                 .thenComparing(Comparator.naturalOrder())
                 .reversed());
-        archive.executions(job.name())
+        archive.executions(job.name()).stream()
+                .filter(run -> run.input().item().isEmpty())
                 .forEach(run -> groups.computeIfAbsent(run.group(), any -> new ArrayList<>())
                         .add(run));
         List<List<Execution>> found = groups.values().stream()
@@ -353,7 +354,7 @@ final class InstantExplainer {
         String subject = first.input()
                 .task()
                 .map(task -> "Attempt " + task.attempt() + " of the task " + task.key())
-                .orElse("The run");
+                .orElse(first.input().servedTask().isPresent() ? "The run of a task" : "The run");
         SituationReason ran = WaitExplainer.about(
                 decisive,
                 ofResult(

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /** What the store still has of the past. For one request. Methods throw {@link io.dkron.core.store.StoreException}. */
 public interface JobArchive extends RunArchive {
-    /** The root's chain run for its newest instant; empty if none is kept. */
+    /** The root's chain run for its newest instant, which is never a task's; empty if none is kept. */
     Optional<ChainRunSteps> currentChainRun(Job root);
 
     /** The job's revision in force at that time; empty if the kept revisions begin later. */
@@ -30,6 +30,9 @@ public interface JobArchive extends RunArchive {
 
     /** What its node says about it now; none if the node does not respond. */
     RunDetails liveDetails(Execution running);
+
+    /** See {@link ItemProgress#read}. */
+    Optional<ItemProgress> items(Execution step);
 
     /** Hears of a failure that did not fail the request, since the answer goes on without those records. */
     void unavailable(StoreException failure);

@@ -18,6 +18,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.Join;
 import io.dkron.core.job.Need;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.job.RecentGroup;
 import io.dkron.core.job.Timetable;
 import io.dkron.core.maintenance.Suspension;
@@ -108,6 +109,13 @@ public record JobFacts(
                 .filter(need -> need.on().isMetBySuccess())
                 .map(Need::job)
                 .toList();
+    }
+
+    /** Whether it is a step of a pipeline that takes tasks. */
+    boolean servesTasks(Job job) {
+        return PipelineHead.of(job.definition(), jobs)
+                .filter(head -> head.definition().takesTasks())
+                .isPresent();
     }
 
     BackfillHistory backfillsOf(Job job) {

@@ -67,7 +67,7 @@ public final class NextRunExplainer {
     }
 
     String message(Job job, Optional<Instant> next) {
-        String label = job.definition().isSet(JobFields.TASKS) ? "Next run apart from tasks: " : "Next run: ";
+        String label = job.definition().takesTasks() ? "Next run apart from tasks: " : "Next run: ";
         return next.map(at -> label + times.format(job, at) + proviso(job) + ".")
                 .or(() -> stop(job).map(state -> "It does not run by itself while it is " + state.text() + "."))
                 .orElseGet(() -> trigger(job));
@@ -107,7 +107,7 @@ public final class NextRunExplainer {
                     + ".";
         } else if (facts.timetable(job).followsRuns()) {
             return "Its next run is scheduled when the present one ends.";
-        } else if (definition.isSet(JobFields.TASKS)) {
+        } else if (definition.takesTasks()) {
             return "It runs when one of its tasks is due" + (hook ? ", and when its webhook is called." : ".");
         } else if (hook) {
             return "It runs when its webhook is called.";

@@ -192,7 +192,7 @@ record OutcomeExplainer(JobFacts facts, TimeFormatter times) {
         if (WorkerTarget.isRetired(definition)) {
             reasons.add(new SituationReason(RETIRED, "Retired: its application no longer has the method.")
                     .withAdvice("Deploy the method again, or "
-                            + (definition.isSet(JobFields.TASKS) ? "cancel its tasks and " : "") + "delete the job."));
+                            + (definition.takesTasks() ? "cancel its tasks and " : "") + "delete the job."));
         }
         if (definition.disabled()) {
             reasons.add(new SituationReason(DISABLED, "The job is disabled.")

@@ -18,7 +18,7 @@ public final class ScheduleDescriber {
         if (job.schedule().isEmpty()) {
             return "";
         }
-        String triggers = (job.isSet(JobFields.TASKS) ? "when a task is due, " : "")
+        String triggers = (job.takesTasks() ? "when a task is due, " : "")
                 + (job.isSet(JobFields.HOOK) ? "when its webhook is called, " : "");
         if (schedule instanceof Manual && !triggers.isEmpty()) {
             return triggers + "or when started by hand";

@@ -12,6 +12,8 @@ import static io.dkron.core.situation.SituationState.UNKNOWN;
 import static io.dkron.core.situation.SituationState.UNTRIGGERED;
 
 import io.dkron.core.chain.StepReason;
+import io.dkron.core.execution.CompositeRun;
+import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.MissedFirings;
@@ -132,6 +134,7 @@ public final class SituationReader {
         List<SituationReason> reasons = new ArrayList<>();
         outcomes.ofQuarantine(job).ifPresent(reasons::add);
         reasons.addAll(waits.ofUnended(job, waits.unsettled(job)));
+        reasons.addAll(items(job));
         StallExplainer stalls = new StallExplainer(facts);
         stalls.ofOverdue(job, waits.unsettled(job)).forEach(reasons::add);
         reasons.addAll(waits.ofQueued(waits.queued(job)));
@@ -151,9 +154,33 @@ public final class SituationReader {
         return reasons;
     }
 
-    private static SituationReason withoutResult(Job job) {
+    /** Of the step's oldest run, and of its newest, whose items wait longest. */
+    private List<SituationReason> items(Job job) {
+        List<Execution> unsettled = waits.unsettled(job);
+        List<Execution> runs = unsettled.isEmpty()
+                ? unsettled
+                : unsettled.stream().filter(CompositeRun.ITEMS::matches).toList();
+        try {
+            return runs.isEmpty()
+                    ? List.of()
+                    : Stream.of(runs.getFirst(), runs.getLast())
+                            .distinct()
+                            .flatMap(run -> archive.items(run).stream())
+                            .map(items -> tasks.ofItems(job, items, unsettled))
+                            .toList();
+        } catch (StoreException e) {
+            archive.unavailable(e);
+            return List.of(); // that it runs is still told
+        }
+    }
+
+    private SituationReason withoutResult(Job job) {
         if (job.state().status() == JobStatus.RUNNING) {
             return new SituationReason(RUNNING, "Running."); // it started or ended while this request read
+        }
+        if (job.state().lastNumber() != 0 && facts.servesTasks(job)) {
+            return new SituationReason(
+                    UNTRIGGERED, "It has no result of its own: the tasks of its pipeline have the results.");
         }
         return job.state().lastNumber() == 0
                 ? new SituationReason(UNTRIGGERED, "It has not run yet.")

@@ -13,6 +13,7 @@ import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.execution.RunClass;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobName;
@@ -63,7 +64,7 @@ final class StepExplainer {
         failures = new AncestorFold<>(
                 facts,
                 facts::regularParents,
-                job -> Optional.of(job).filter(JobHealth::hasLastRunFailed),
+                job -> Optional.of(job).filter(above -> JobHealth.hasLastRunFailed(above) && !showsTasks(above)),
                 BinaryOperator.maxBy(Comparator.comparing(JobFacts::lastStart)));
         held = new AncestorFold<>(
                 facts,
@@ -72,6 +73,13 @@ final class StepExplainer {
                 (nearest, other) -> nearest);
         misses = new MissedParentExplainer(facts, times);
         resumes = new ChainRunExplainer(facts, archive);
+    }
+
+    /** Whether it is a head whose status may be that of a task. Such a failure leaves no day of a step undone. */
+    private static boolean showsTasks(Job job) {
+        return job.definition().isHead()
+                && job.definition().takesTasks()
+                && RunClass.TASK.countsInTotals(job.definition());
     }
 
     /** What is going on above the job outside a chain run: a run that has yet to start, or one that gave way to another. */

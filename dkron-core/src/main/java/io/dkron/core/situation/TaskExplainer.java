@@ -2,6 +2,7 @@ package io.dkron.core.situation;
 
 import static io.dkron.core.situation.SituationState.WAITING;
 
+import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -27,9 +28,10 @@ public final class TaskExplainer {
     static final String PARALLEL = "tasks-parallel";
     static final String PARTITION = "tasks-partition";
     private static final String RATE = "tasks-rate";
+    private static final String RETRY = "tasks-retry";
 
     /** The codes of waits that the job's own limits cause, which need nobody's attention. */
-    public static final Set<String> THROTTLED = Set.of(PARTITION, PARALLEL, RATE);
+    public static final Set<String> THROTTLED = Set.of(PARTITION, PARALLEL, RATE, RETRY);
 
     /** A busy job nearly always has a task that has just become due. */
     private static final Duration ON_TIME = Duration.ofSeconds(5);
@@ -57,7 +59,10 @@ public final class TaskExplainer {
     }
 
     Optional<TaskSummary> summary(Job job) {
-        return backlog(job).map(its -> new TaskSummary(its.totals(), its.due(facts.now()), its.firstDue()));
+        return backlog(job)
+                .filter(its -> !job.definition().isSet(JobFields.FOR_EACH)
+                        || its.totals().all() > 0)
+                .map(its -> new TaskSummary(its.totals(), its.due(facts.now()), its.firstDue()));
     }
 
     List<SituationReason> reasons(Job job) {
@@ -84,16 +89,52 @@ public final class TaskExplainer {
             String head = "Due tasks are waiting"
                     + MessageText.lasting(first, facts.now()).replace(" for ", ", the oldest for ");
             boolean late = first.plus(ON_TIME).isBefore(facts.now());
-            return stop(job, backlog.totals())
-                    .or(() -> limit(job, backlog, late))
-                    .map(cause -> new SituationReason(WAITING, cause.code(), head + ": " + cause.text() + ".")
-                            .withOptional("advice", Optional.of(cause.advice()).filter(text -> !text.isEmpty()))
-                            .with("since", first));
+            Optional<Cause> cause = job.definition().isSet(JobFields.FOR_EACH)
+                    ? Optional.of(new Cause("tasks-inactive", "the job has for_each, and runs only its items", ""))
+                    : stop(job, backlog.totals())
+                            .or(() -> backlog.oldestBlocked()
+                                    ? Optional.of(
+                                            new Cause(PARTITION, "an earlier task of the partition has not ended", ""))
+                                    : limit(
+                                            job,
+                                            backlog.totals(),
+                                            backlog.totals().count(TaskState.RUNNING),
+                                            late));
+            return cause.map(why -> why.asReason(head).with("since", first));
         });
     }
 
+    /**
+     * How far a run of a step with {@code for_each} has come, and what its other items wait for.
+     *
+     * @param unsettled the job's executions
+     */
+    SituationReason ofItems(Job job, ItemProgress items, List<Execution> unsettled) {
+        int failed = items.count(TaskState.FAILED);
+        String counts = "Items: " + items.count(TaskState.SUCCESS) + " of "
+                + items.states().size() + " succeeded" + (failed == 0 ? "" : ", " + failed + " failed");
+        String head = counts + ", " + items.count(TaskState.SCHEDULED) + " waiting";
+        TaskTotals totals = backlog(job).map(TaskBacklog::totals).orElseGet(() -> TaskTotals.of(job, Optional.empty()));
+        long running =
+                unsettled.stream().filter(run -> run.input().task().isPresent()).count();
+        SituationReason reason = items.firstDue()
+                .filter(due -> !items.run().cancelAsked())
+                .flatMap(due -> stop(job, totals)
+                        .or(() -> due.isAfter(facts.now())
+                                ? Optional.of(new Cause(RETRY, "the next retry is at " + times.format(job, due), ""))
+                                : limit(job, totals, running, due.plus(ON_TIME).isBefore(facts.now()))))
+                .map(cause -> cause.asReason(head))
+                .orElseGet(() -> new SituationReason(SituationState.RUNNING, "items", counts + "."));
+        return reason.with("chain_run", items.run().input().chain());
+    }
+
     /** @param advice may be empty */
-    private record Cause(String code, String text, String advice) {}
+    private record Cause(String code, String text, String advice) {
+        SituationReason asReason(String head) {
+            return new SituationReason(WAITING, code, head + ": " + text + ".")
+                    .withOptional("advice", Optional.of(advice).filter(words -> !words.isEmpty()));
+        }
+    }
 
     /** What keeps every task of the job from starting. */
     private Optional<Cause> stop(Job job, TaskTotals totals) {
@@ -130,14 +171,9 @@ public final class TaskExplainer {
     }
 
     /** What lets tasks start more slowly than they become due. A shortage counts only once a task is late. */
-    private Optional<Cause> limit(Job job, TaskBacklog backlog, boolean late) {
-        if (backlog.oldestBlocked()) {
-            return Optional.of(new Cause(PARTITION, "an earlier task of the partition has not ended", ""));
-        }
-        TaskTotals totals = backlog.totals();
-        JobDefinition definition = job.definition();
-        TaskPolicy policy = definition.get(JobFields.TASKS).orElseThrow();
-        if (totals.count(TaskState.RUNNING) >= policy.parallel()) {
+    private Optional<Cause> limit(Job job, TaskTotals totals, long running, boolean late) {
+        TaskPolicy policy = job.definition().taskPolicy().orElseThrow();
+        if (running >= policy.parallel()) {
             return Optional.of(new Cause(PARALLEL, "tasks.parallel allows " + policy.parallel() + " at once", ""));
         }
         // The time is slightly in the past just before each start, and at high rates.
@@ -161,7 +197,7 @@ public final class TaskExplainer {
                                 .map(
                                         target -> new Cause(
                                                 "tasks-workers",
-                                                "no worker of " + target.app() + " has taken them yet",
+                                                "no " + WaitExplainer.describeWorker(target) + " has taken them yet",
                                                 "See whether the application is up, supports tasks and has free threads: dkron app list")))
                 .orElseGet(
                         () -> source.nodes(definition) == TaskSource.Nodes.FULL

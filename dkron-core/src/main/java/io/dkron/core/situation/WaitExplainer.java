@@ -5,6 +5,7 @@ import static io.dkron.core.situation.SituationState.RETRYING;
 import static io.dkron.core.situation.SituationState.RUNNING;
 import static io.dkron.core.situation.SituationState.WAITING;
 
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.ExecutionWait;
@@ -133,12 +134,14 @@ final class WaitExplainer {
                 new SituationReason(
                                 state,
                                 "workers",
-                                head + ": no worker"
+                                head + ": no "
                                         + WorkerTarget.of(job.definition())
-                                                .map(target -> " of " + target.app())
-                                                .orElse("")
+                                                .map(WaitExplainer::describeWorker)
+                                                .orElse("worker")
                                         + " has taken it yet.")
-                        .withAdvice("See whether the application is up and has free threads: dkron app list");
+                        .withAdvice("See whether the application is up"
+                                + (facts.servesTasks(job) ? ", is new enough for the tasks of pipelines" : "")
+                                + " and has free threads: dkron app list");
         };
     }
 
@@ -158,6 +161,16 @@ final class WaitExplainer {
                         .withAdvice("It starts once that day is done"
                                 + day.repairCommand().map(": "::concat).orElse(", which is under way.")))
                 .orElseGet(() -> held(QUEUED, head, item.job(), WaitReason.PREVIOUS_DAY, ""));
+    }
+
+    /** Such as "worker of shop". Only the leader knows the workers, so this tells what the job needs of one. */
+    static String describeWorker(WorkerTarget target) {
+        return "worker of " + target.app()
+                + switch (target.demand()) {
+                    case NONE -> "";
+                    case PIPELINES -> " that is new enough for items";
+                    case VOLUME -> " with the workspace-volume of its pipeline";
+                };
     }
 
     private SituationReason ofPool(String head, Job job, String pool) {
@@ -242,15 +255,23 @@ final class WaitExplainer {
 
     private SituationReason ofRunning(Job job, List<Execution> running) {
         Execution oldest = running.get(0);
-        boolean past = !oldest.runClass().isFresh();
-        long groups = running.stream().map(Execution::group).distinct().count();
+        boolean past = !oldest.runClass().isFresh() && oldest.runClass().servesSchedule();
+        long groups = running.stream()
+                .filter(run -> run.input().item().isEmpty())
+                .map(Execution::group)
+                .distinct()
+                .count();
+        List<String> nodes = running.stream()
+                .filter(run -> !CompositeRun.is(run))
+                .map(Execution::node)
+                .distinct()
+                .toList();
+        String parts = CompositeRun.ITEMS.matches(oldest) ? " its items" : CompositeRun.is(oldest) ? " its steps" : "";
         return new SituationReason(
                         RUNNING,
-                        "Running" + MessageText.lasting(oldest.startedAt(), facts.now()) + " on "
-                                + MessageText.list(running.stream()
-                                        .map(Execution::node)
-                                        .distinct()
-                                        .toList()) + (past ? ", for " + times.format(job, oldest.worksFor()) : "")
+                        "Running" + parts + MessageText.lasting(oldest.startedAt(), facts.now())
+                                + (nodes.isEmpty() ? "" : " on " + MessageText.list(nodes))
+                                + (past ? ", for " + times.format(job, oldest.worksFor()) : "")
                                 + (oldest.attempt() > 1 ? ", attempt " + oldest.attempt() : "")
                                 + (groups > 1 ? " (" + groups + " runs at once)." : "."))
                 .with("since", oldest.startedAt());

@@ -24,6 +24,7 @@ import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.outcome.OutcomeEntry;
 import io.dkron.core.outcome.OutcomeMarker;
 import io.dkron.core.queue.QueueSnapshot;
+import io.dkron.core.situation.ItemProgress;
 import io.dkron.core.situation.JobArchive;
 import io.dkron.core.situation.JobFacts;
 import io.dkron.core.situation.SituationReader;
@@ -173,7 +174,7 @@ record BenchReader(
 
     @Override
     public Stream<ChainRun> chainRuns(String prefix) {
-        return chains.list(prefix, Integer.MAX_VALUE);
+        return ChainRun.ofDays(chains.list(prefix, Integer.MAX_VALUE), Integer.MAX_VALUE);
     }
 
     @Override
@@ -286,6 +287,11 @@ record BenchReader(
         boolean full = available.stream()
                 .allMatch(member -> member.slots() > 0 && load.applyAsInt(member.name()) >= member.slots());
         return full ? TaskSource.Nodes.FULL : TaskSource.Nodes.READY;
+    }
+
+    @Override
+    public Optional<ItemProgress> items(Execution step) {
+        return ItemProgress.read(store, layouts.get().keys(), step);
     }
 
     @Override

@@ -152,6 +152,10 @@ public final class SituationBench {
         finish(ExecutionState.SUCCESS, jobs);
     }
 
+    public void succeedWith(String job, Map<String, String> result) {
+        days.chains.succeed(job, result);
+    }
+
     public void fail(String... jobs) {
         finish(ExecutionState.FAILED, jobs);
     }

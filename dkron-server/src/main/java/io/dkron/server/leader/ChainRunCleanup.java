@@ -5,14 +5,15 @@ import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.engine.ChainRunRepository;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
-import io.dkron.core.job.RetentionLimits;
 import io.dkron.core.store.Entries;
 import io.dkron.core.store.Keys;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.store.UnreadableException;
+import io.dkron.core.task.TaskNames;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -81,16 +82,33 @@ public record ChainRunCleanup(
     /** Which chain runs the root of this one keeps: none if it was deleted. */
     private Predicate<ChainRun> retention(ChainRun run) {
         try {
-            Optional<RetentionLimits> keep = layout.jobs(store)
+            Optional<Job> root = layout.jobs(store)
                     .find(run.root())
                     .filter(job -> run.id()
                             .startsWith(ChainRunIds.prefixOf(job.value().state().uid())))
-                    .map(job -> job.value().definition().get(JobFields.KEEP));
-            return keep.isPresent() ? new ChainRunRetention(keep.get(), clock.instant())::keeps : any -> false;
+                    .map(job -> job.value());
+            if (root.isEmpty()) {
+                return any -> false;
+            }
+            ChainRunRetention retention =
+                    new ChainRunRetention(root.get().definition().get(JobFields.KEEP), clock.instant());
+            return each -> retention.keeps(each) || mayBeContinued(root.get(), each);
         } catch (UnreadableException e) {
             LOG.log(Level.WARNING, "chain runs kept, their root cannot be read: {0}", e.getMessage());
             return any -> true;
         }
+    }
+
+    /** Without its chain run, a retry of the task would have to repeat the steps that succeeded. */
+    private boolean mayBeContinued(Job head, ChainRun run) {
+        return run.origin()
+                .task()
+                .flatMap(input -> StoredKinds.TASKS.find(
+                        store, layout.keys(), TaskNames.of(head.state().uid()).task(input.key())))
+                .filter(task -> task.isRetriable() || !task.state().ended())
+                .flatMap(task -> task.attempts().last())
+                .filter(last -> last.chainRun().equals(run.id()))
+                .isPresent();
     }
 
     /** The steps go first, so that a deletion that is cut short is found again. */

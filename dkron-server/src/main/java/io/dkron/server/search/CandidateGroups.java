@@ -3,7 +3,6 @@ package io.dkron.server.search;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Job;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
@@ -56,7 +55,8 @@ final class CandidateGroups {
         boolean onlyBackfills = filter.trigger().equals(Optional.of(Trigger.BACKFILL));
         thorough = jobs <= THOROUGH_JOBS;
         exhaustive = scope.isBackfilled(job)
-                || (job.definition().isSet(JobFields.TASKS) && job.definition().startsByItself())
+                || (job.definition().taskPolicy().isPresent()
+                        && job.definition().startsByItself())
                 || jobs <= (onlyBackfills ? ExecutionSearch.MAX_READS : EXHAUSTIVE_JOBS);
         recent = onlyBackfills ? List.of() : job.state().lastGroups();
         boolean noMatch = (onlyBackfills && !exhaustive)

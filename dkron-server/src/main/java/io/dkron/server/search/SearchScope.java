@@ -13,7 +13,7 @@ import java.util.function.Function;
 /**
  * The jobs of a search.
  *
- * @param backfilled the jobs that a backfill may have run; a job's own record has no trace of those runs
+ * @param backfilled the jobs that a backfill or a pipeline's task may have run; a job's own record has no trace of those runs
  */
 public record SearchScope(List<Job> jobs, Set<JobName> backfilled) {
     /** @param dependents the direct followers of any job, also of one that is not searched */
@@ -22,6 +22,9 @@ public record SearchScope(List<Job> jobs, Set<JobName> backfilled) {
         Set<JobName> backfilled = new HashSet<>();
         Deque<JobName> open = new ArrayDeque<>();
         backfills.stream().filter(each -> each.request().chain()).forEach(each -> open.add(each.job()));
+        jobs.stream()
+                .filter(job -> job.definition().isHead() && job.definition().takesTasks())
+                .forEach(head -> open.add(head.name()));
         while (!open.isEmpty()) {
             JobName job = open.remove();
             if (backfilled.add(job)) {

@@ -41,7 +41,13 @@ public record JobFactsReader(
                 records.all(StoredKinds.CALENDARS),
                 records.all(StoredKinds.QUARANTINE),
                 job -> verdicts.computeIfAbsent(
-                        List.of(job.tags(), job.executor(), job.get(JobFields.WEIGHT)), any -> exclusions(job)),
+                        List.of(
+                                job.tags(),
+                                job.executor(),
+                                job.get(JobFields.WEIGHT),
+                                job.isSet(JobFields.WORKSPACE),
+                                job.executorConfig().containsKey("shm_size")),
+                        any -> exclusions(job)),
                 placement.unreachable(),
                 backfills.histories(),
                 () -> System.nanoTime() - start < TIME_BUDGET.toNanos());

@@ -1,12 +1,15 @@
 package io.dkron.server.situation;
 
 import io.dkron.core.access.Caller;
+import io.dkron.core.execution.CompositeRun;
+import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.queue.QueueSnapshot;
 import io.dkron.core.situation.BackfillExplainer;
 import io.dkron.core.situation.ChainRunExplainer;
+import io.dkron.core.situation.ItemProgress;
 import io.dkron.core.situation.JobArchive;
 import io.dkron.core.situation.JobFacts;
 import io.dkron.core.situation.MissedParentExplainer;
@@ -44,6 +47,14 @@ public record SituationService(
         List<QueueSnapshot.Item> queued = queue.items();
         JobFacts facts = jobs.read(caller);
         return new SituationReader(facts, queue.snapshot(), queued, archive(facts), tasks());
+    }
+
+    /** Empty unless that run of the job is one of items, and has not ended. */
+    public Optional<ItemProgress> items(JobName job, long group) {
+        return executions
+                .unended(job, new ExecutionId(group, CompositeRun.ITEMS.node()))
+                .flatMap(run -> ItemProgress.read(
+                        jobs.backfills().store(), jobs.backfills().keys(), run));
     }
 
     private TaskSource tasks() {

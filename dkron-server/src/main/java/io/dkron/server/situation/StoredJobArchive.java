@@ -17,6 +17,7 @@ import io.dkron.core.kind.StoredKind;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.outcome.OutcomeEntry;
 import io.dkron.core.outcome.OutcomeMarker;
+import io.dkron.core.situation.ItemProgress;
 import io.dkron.core.situation.JobArchive;
 import io.dkron.core.store.StoreException;
 import io.dkron.server.service.execution.ExecutionService;
@@ -74,6 +75,14 @@ final class StoredJobArchive implements JobArchive {
     @Override
     public RunDetails liveDetails(Execution running) {
         return executions.withDetails(running).details();
+    }
+
+    @Override
+    public Optional<ItemProgress> items(Execution step) {
+        if (!inTime.getAsBoolean()) {
+            throw new StoreException("reading items took too long");
+        }
+        return ItemProgress.read(backfills.store(), backfills.keys(), step);
     }
 
     @Override

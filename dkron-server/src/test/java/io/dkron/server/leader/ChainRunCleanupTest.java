@@ -7,6 +7,8 @@ import io.dkron.core.chain.ChainRun.State;
 import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.execution.TaskInput;
+import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
@@ -17,6 +19,10 @@ import io.dkron.core.job.RetentionLimits;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.MemoryStore;
+import io.dkron.core.task.Task;
+import io.dkron.core.task.TaskNames;
+import io.dkron.core.task.TaskResult;
+import io.dkron.core.task.TaskState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,6 +149,48 @@ class ChainRunCleanupTest {
         store.commit(open);
 
         assertThat(forgotten(true)).isEmpty();
+    }
+
+    @Test
+    void theChainRunOfATaskStaysWhileThatTaskMayContinueIt() {
+        root(new RetentionLimits(OptionalInt.empty(), OptionalInt.empty(), "1m"));
+        ofTask(1, "failed", TaskState.FAILED, 1);
+        ofTask(2, "retried", TaskState.SCHEDULED, 2);
+        String discarded = ofTask(3, "discarded", TaskState.CANCELLED, 3);
+        String replaced = ofTask(4, "again", TaskState.FAILED, 5);
+
+        assertThat(forgotten(true)).containsExactlyInAnyOrder(discarded, replaced);
+    }
+
+    /** Stores an old chain run that failed, and its task, which names the chain run of the group {@code named}. */
+    private String ofTask(long group, String key, TaskState state, long named) {
+        TaskResult last =
+                new TaskResult("", Termination.NONE, "", new TreeMap<>(), false, ChainRunIds.of("new", named));
+        Task task = Task.scheduled(key, new Task.Work(group, NOW, "", 0), 0)
+                .become(state, NOW, Task.Attempts.NONE.started().ended(Optional.of(last)));
+        store.commit(new Batch()
+                .put(
+                        StoredKinds.TASKS.key(layout.keys(), TaskNames.of("new").task(key)),
+                        StoredKinds.TASKS.write(task)));
+        ChainRun.Origin origin = new ChainRun.Origin(
+                Trigger.TASK,
+                "",
+                NOW,
+                new TreeMap<>(),
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(new TaskInput(key, group, 1, "")));
+        return put(new ChainRun(
+                ChainRunIds.of("new", group),
+                new JobName("a"),
+                origin,
+                Instant.EPOCH,
+                Optional.of(NOW.minusSeconds(61)),
+                State.FAILED,
+                ChainRun.Resume.NEVER,
+                0));
     }
 
     private void root(RetentionLimits keep) {

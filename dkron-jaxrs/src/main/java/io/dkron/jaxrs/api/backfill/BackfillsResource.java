@@ -104,7 +104,7 @@ public class BackfillsResource {
                 backfills.instants(backfill),
                 situations.verdicts().madeUp(backfill),
                 executions.list(found.name()).orElse(List.of()),
-                chains.of(List.of(found), MAX_CHAIN_RUNS));
+                chains.ofDays(List.of(found), MAX_CHAIN_RUNS));
         Call call = Call.of(http);
         ChainRunExplainer explainer = situations.chainRunExplainer(call.caller());
         return call.ok(Rendered.json(json -> view.write(

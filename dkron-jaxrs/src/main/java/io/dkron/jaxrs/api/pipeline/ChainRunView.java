@@ -168,9 +168,13 @@ final class ChainRunView {
         return Optional.ofNullable(visible.get(job));
     }
 
-    /** Writes the executions of one step, and the results that they got from visible parents. */
-    void writeExecutions(JsonOut json, List<Execution> executions) {
-        json.startObject().name("executions").startArray();
+    /** Writes the executions and items of one step, and the results that they got from visible parents. */
+    void writeExecutions(JsonOut json, List<Execution> executions, ItemsView items) {
+        json.startObject();
+        // An edit may have changed which parent has the list, so each of them must be visible.
+        items.rows(executions, parents(items.step()).stream().allMatch(this::mayName))
+                .ifPresent(rows -> json.name("items").value(rows));
+        json.name("executions").startArray();
         executions.forEach(each -> ExecutionJson.write(json, each, Profile.V4, ExecutionJson.View.SINGLE, 0));
         json.endArray().name("inputs").startObject();
         executions.stream()
@@ -207,6 +211,7 @@ final class ChainRunView {
             json.text("root", run.root().value())
                     .text("trigger", run.origin().trigger().text());
             run.backfill().ifPresent(id -> json.text("backfill", id));
+            run.origin().task().ifPresent(task -> json.text("task", task.key()));
         }
         visibleSteps().findFirst().flatMap(ChainStep::unit).ifPresent(unit -> json.text("timezone", unit.timezone()));
         json.time("at", run.at())
@@ -267,6 +272,11 @@ final class ChainRunView {
                         .filter(any -> explainer.failedBeforeCancel(step)))
                 .or(() -> message(step, state, reason, names(parents)))
                 .ifPresent(text -> json.text("message", text));
+        ItemsView.counts(step.status(), waits.items(step))
+                .ifPresent(items -> json.name("items").value(items));
+        step.workspace()
+                .filter(place -> run.state() != ChainRun.State.SUCCESS) // a success deletes it
+                .ifPresent(place -> json.text("workspace", place));
         step.run()
                 .ifPresent(own -> json.number("group", own.group())
                         .time("started_at", own.startedAt())

@@ -106,7 +106,7 @@ public class ChainRunsResource {
                         .orElse(!view.isEmpty()))
                 .limit(limit)
                 .toList();
-        StepWaits waits = new StepWaits(views.stream().map(ChainRunView::run).toList(), queue, executions);
+        StepWaits waits = new StepWaits(views.stream().map(ChainRunView::run).toList(), queue, executions, situations);
         return call.ok(Rendered.json(json -> {
                     json.startArray();
                     views.forEach(view -> view.write(json, waits));
@@ -148,7 +148,7 @@ public class ChainRunsResource {
     public Response get(@Context HttpServletRequest http, @PathParam("id") String id) {
         Call call = Call.of(http);
         ChainRunView view = visible(call, id);
-        StepWaits waits = new StepWaits(List.of(view.run()), queue, executions);
+        StepWaits waits = new StepWaits(List.of(view.run()), queue, executions, situations);
         return call.ok(Rendered.json(json -> view.write(json, waits))).build();
     }
 
@@ -163,7 +163,10 @@ public class ChainRunsResource {
                 .flatMap(run -> executions.list(step.job(), run.group()).orElse(List.of()).stream()
                         .filter(each -> each.group() == run.group()))
                 .toList();
-        return call.ok(Rendered.json(json -> view.writeExecutions(json, own))).build();
+        ItemsView items = new ItemsView(
+                id, step, step.run().flatMap(run -> situations.items(step.job(), run.group())), executions);
+        return call.ok(Rendered.json(json -> view.writeExecutions(json, own, items)))
+                .build();
     }
 
     @POST
@@ -175,7 +178,7 @@ public class ChainRunsResource {
             @Context HttpServletRequest http, @PathParam("id") String id, InputStream body) {
         Call call = Call.of(http);
         Optional<JobName> from = ResumeBody.from(Bodies.read(body, MAX_BODY));
-        ChainRunView view = visible(call, id);
+        ChainRunView view = resumable(call, id);
         Optional<Outcome> refusal = (from.isEmpty() ? view.duplicateWork() : Optional.<String>empty())
                 .map(why -> new Outcome.NotResumable(why + " To repeat a job, name it with from (--from)."));
         if (refusal.isPresent()) {
@@ -238,7 +241,7 @@ public class ChainRunsResource {
             InputStream body) {
         Call call = Call.of(http);
         String reason = MarkBody.reason(Bodies.read(body, MAX_BODY));
-        ChainRunView view = visible(call, id);
+        ChainRunView view = resumable(call, id);
         JobName name = view.step(new JobName(job)).map(ChainStep::job).orElseThrow(() -> noStep(job));
         Request request = Headers.request(call);
         Validated<ChainRunRecords> records = situations
@@ -291,6 +294,17 @@ public class ChainRunsResource {
                             .build()
                     : OutcomeMapper.of(call, outcome);
         }));
+    }
+
+    /** The leader refuses that of a task too, but a dry run does not ask it. */
+    private ChainRunView resumable(Call call, String id) {
+        ChainRunView view = visible(call, id);
+        if (view.run().isForTask()) {
+            throw ApiProblem.of(
+                    ProblemType.NOT_RESUMABLE,
+                    "It belongs to a task. Retry that task (dkron task retry), which continues this chain run.");
+        }
+        return view;
     }
 
     /** A chain run without a job that the caller may see does not exist for it. */

@@ -146,7 +146,7 @@ public class ChainStepsResource {
 
     /** Successful chain runs have their own bound, so that they crowd out no failure. */
     private Stream<ChainRun> examined(Set<JobName> wanted, RunQuery query, boolean withJoins) {
-        Map<Boolean, List<ChainRun>> bySuccess = chains.of(roots(wanted), RUNS_PER_ROOT).stream()
+        Map<Boolean, List<ChainRun>> bySuccess = chains.ofDays(roots(wanted), RUNS_PER_ROOT).stream()
                 .filter(run -> query.overlaps(run.startedAt(), run.finishedAt().orElse(Instant.MAX)))
                 .collect(Collectors.partitioningBy(run -> run.state() == ChainRun.State.SUCCESS));
         Set<JobName> aboveJoins = withJoins ? aboveSpanningJoins(wanted) : Set.of();

@@ -84,13 +84,13 @@ public class GridResource {
                 .toList();
     }
 
-    private static Map<String, Object> row(VerdictReader verdicts, Job job, List<WorkUnit> instants) {
+    private Map<String, Object> row(VerdictReader verdicts, Job job, List<WorkUnit> instants) {
         ZoneId zone = verdicts.zoneOf(job);
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("name", job.name().value());
         row.put("timezone", zone.equals(ZoneOffset.UTC) ? "UTC" : zone.getId());
         verdicts.firstRecorded(job).ifPresent(at -> row.put("first_recorded", Rfc3339.format(at)));
-        row.put("instants", VerdictJson.of(verdicts, job, instants));
+        row.put("instants", VerdictJson.of(verdicts, job, instants, situations));
         return row;
     }
 }

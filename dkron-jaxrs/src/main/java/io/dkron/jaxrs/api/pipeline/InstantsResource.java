@@ -60,7 +60,8 @@ public class InstantsResource {
                 .orElseGet(() -> new InstantSelector(verdicts, range)
                         .select(List.of(job), last)
                         .get(job));
-        return call.ok(Json.write(VerdictJson.of(verdicts, job, instants))).build();
+        return call.ok(Json.write(VerdictJson.of(verdicts, job, instants, situations)))
+                .build();
     }
 
     private static Optional<List<Long>> groups(String text) {

@@ -80,6 +80,9 @@ public class PipelinesResource {
             json.startObject().text("name", job.name().value());
             headOf(job, byName).ifPresent(head -> json.text("head", head.name().value()));
             ChainResource.needs(json, job.definition().needs(), sight::has);
+            if (job.definition().isSet(JobFields.ON_FAILURE)) {
+                json.bool("on_failure", true);
+            }
             json.text("join", job.definition().get(JobFields.JOIN).text())
                     .bool("disabled", job.definition().disabled())
                     .bool("suspended", Suspension.isSuspended(job, suspensions))

@@ -6,11 +6,14 @@ import io.dkron.core.chain.StepState;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.TaskInput;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.JobName;
 import io.dkron.core.queue.QueueSnapshot.Item;
+import io.dkron.core.situation.ItemProgress;
 import io.dkron.server.service.execution.ExecutionService;
 import io.dkron.server.service.queue.QueueService;
+import io.dkron.server.situation.SituationService;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +28,10 @@ final class StepWaits {
 
     private final Map<Key, List<String>> queued = new HashMap<>();
     private final Map<Key, List<Execution>> unsettled = new HashMap<>();
+    private final SituationService situations;
 
-    StepWaits(List<ChainRun> runs, QueueService queue, ExecutionService executions) {
+    StepWaits(List<ChainRun> runs, QueueService queue, ExecutionService executions, SituationService situations) {
+        this.situations = situations;
         Set<String> open = runs.stream()
                 .filter(run -> run.finishedAt().isEmpty())
                 .map(ChainRun::id)
@@ -43,7 +48,12 @@ final class StepWaits {
                 .collect(Collectors.groupingBy(each -> new Key(each.input().chain(), each.job()))));
     }
 
-    /** A lost execution of a step that is still running. */
+    /** Empty unless the step runs its items. */
+    Optional<ItemProgress> items(ChainStep step) {
+        return step.run().flatMap(own -> situations.items(step.job(), own.group()));
+    }
+
+    /** A lost execution of a step that is still running, or of one of its items. */
     Optional<Execution> lost(ChainRun run, ChainStep step) {
         return executions(run, step)
                 .filter(each -> each.state() == ExecutionState.LOST)
@@ -56,7 +66,8 @@ final class StepWaits {
             return Optional.ofNullable(queued.get(new Key(run.id(), step.job())))
                     .map(reasons -> "waits in the queue for " + String.join(", ", reasons));
         }
-        if (executions(run, step).anyMatch(StepWaits::isUnclaimed)) {
+        if (executions(run, step)
+                .anyMatch(each -> isUnclaimed(each) && each.input().item().isEmpty())) {
             return Optional.of("waits for a worker");
         }
         return lost(run, step)
@@ -72,6 +83,12 @@ final class StepWaits {
     private Stream<Execution> executions(ChainRun run, ChainStep step) {
         return unsettled.getOrDefault(new Key(run.id(), step.job()), List.of()).stream()
                 .filter(each -> step.state() == StepState.RUNNING
-                        && step.run().filter(own -> own.group() == each.group()).isPresent());
+                        && step.run()
+                                .filter(own -> own.group()
+                                        == each.input()
+                                                .item()
+                                                .map(TaskInput::sequence)
+                                                .orElse(each.group()))
+                                .isPresent());
     }
 }

@@ -7,6 +7,7 @@ import io.dkron.core.time.Rfc3339;
 import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.core.verdict.VerdictState;
+import io.dkron.server.situation.SituationService;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,8 @@ final class VerdictJson {
         return json;
     }
 
-    static List<Map<String, Object>> of(VerdictReader verdicts, Job job, List<WorkUnit> units) {
+    static List<Map<String, Object>> of(
+            VerdictReader verdicts, Job job, List<WorkUnit> units, SituationService situations) {
         return units.stream()
                 .map(unit -> verdicts.of(job, unit))
                 .map(verdict -> {
@@ -46,6 +48,9 @@ final class VerdictJson {
                     if (job.definition().isHead() && verdict.state() == VerdictState.SUCCESS) {
                         json.put("reason", STARTED);
                     }
+                    verdict.run()
+                            .flatMap(run -> ItemsView.counts(run.end(), situations.items(job.name(), run.group())))
+                            .ifPresent(items -> json.put("items", items));
                     return json;
                 })
                 .toList();

@@ -4,6 +4,7 @@ import io.dkron.core.access.Role;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.TaskInput;
@@ -53,7 +54,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -150,20 +150,25 @@ public class TasksResource {
                 .findFirst();
     }
 
-    /** A task stays running while its run is lost, so only the execution tells. */
+    /** Only the execution of a running task tells that it is lost, and which chain run it has begun. */
     private Function<Task, Map<String, Object>> viewOf(Job job, TaskTotals totals) {
-        Set<Long> lost = totals.count(TaskState.RUNNING) == 0
-                ? Set.of()
+        Map<Long, List<Execution>> attempts = totals.count(TaskState.RUNNING) == 0
+                ? Map.of()
                 : executions.unsettled().stream()
-                        .filter(run ->
-                                run.state() == ExecutionState.LOST && run.job().equals(job.name()))
-                        .flatMap(run -> run.input().task().stream())
-                        .map(TaskInput::sequence)
-                        .collect(Collectors.toSet());
+                        .filter(run -> run.job().equals(job.name())
+                                && run.input().task().isPresent())
+                        .collect(Collectors.groupingBy(
+                                run -> run.input().task().orElseThrow().sequence()));
         return task -> {
             Map<String, Object> json = TaskJson.shown(task, totals);
-            if (task.state() == TaskState.RUNNING && lost.contains(task.sequence())) {
-                json.put("lost", true);
+            if (task.state() == TaskState.RUNNING) {
+                for (Execution run : attempts.getOrDefault(task.sequence(), List.of())) {
+                    if (run.state() == ExecutionState.LOST) {
+                        json.put("lost", true);
+                    } else if (CompositeRun.is(run)) {
+                        json.put("chain_run", run.input().chain());
+                    }
+                }
             }
             return json;
         };

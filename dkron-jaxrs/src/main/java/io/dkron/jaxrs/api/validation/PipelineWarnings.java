@@ -7,6 +7,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Join;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Problems;
 import java.util.List;
@@ -58,7 +59,8 @@ record PipelineWarnings(PipelineGraph graph, Predicate<Job> visible) {
                                         + " has join_period, but its parents share no time zone: it is skipped until it has a timezone"));
         job.definition().parents().stream()
                 .flatMap(name -> readable(name).stream())
-                .filter(PipelineWarnings::hasOnlyTasks)
+                .filter(parent -> hasOnlyTasks(parent)
+                        && !(parent.isHead() && PipelineHead.isStepOf(job.definition(), parent.name())))
                 .forEach(parent -> warnings.add(
                         job.definition().parent().equals(Optional.of(parent.name())) ? "parent_job" : "needs",
                         "the parent " + parent.name()
@@ -77,7 +79,7 @@ record PipelineWarnings(PipelineGraph graph, Predicate<Job> visible) {
     }
 
     private static boolean hasOnlyTasks(JobDefinition job) {
-        return job.isSet(JobFields.TASKS) && !job.startsByItself() && !job.isSet(JobFields.HOOK);
+        return job.takesTasks() && !job.startsByItself() && !job.isSet(JobFields.HOOK);
     }
 
     /** Parents with the same roots always end in the same chain run. */

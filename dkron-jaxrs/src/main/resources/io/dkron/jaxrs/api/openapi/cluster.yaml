@@ -231,8 +231,8 @@ components:
         reason:
           type: string
           description: >-
-            why it does not match: runs-no-jobs, tags, too-small, unsupported, no-executor, region, left, away or
-            cordoned. Later versions may add values
+            why it does not match: runs-no-jobs, tags, too-small, unsupported, no-executor, too-old, region, left,
+            away or cordoned. Later versions may add values
         detail: {type: string, description: the reason for people}
         load: {type: integer, format: int64, description: total weight of its running executions}
         slots: {type: integer, description: absent if it has no limit}

@@ -312,7 +312,7 @@ components:
         finished_at: {type: string, format: date-time}
         success: {type: boolean}
         output: {type: string}
-        node_name: {type: string}
+        node_name: {type: string, description: 'dkron:items or dkron:steps if it only stands for the items of a step, or for the steps of a task'}
         group: {type: integer, format: int64}
         attempt: {type: integer, minimum: 1}
         output_truncated: {type: boolean}
@@ -343,6 +343,8 @@ components:
         cancelled_by: {type: string, description: the first caller who asked to cancel it; absent otherwise}
         backfill: {type: string, description: 'id of the backfill that asked for it, or for the root of its chain run'}
         task: {type: string, description: the key of the task that it is an attempt of}
+        item: {type: integer, description: 'the position, from 0, of the item that it is an attempt of'}
+        item_of: {type: string, description: the group of the run of the step that this item belongs to}
         lost_attempts:
           type: integer
           description: earlier attempts that were lost and repeated, which do not count against retries; absent if none

@@ -137,6 +137,7 @@ paths:
                           join: {type: string}
                           disabled: {type: boolean}
                           suspended: {type: boolean}
+                          on_failure: {type: boolean, description: true if it runs after any failure above it; otherwise absent}
         default: {$ref: '#/components/responses/Problem'}
 
   /v1/chain-runs:
@@ -173,7 +174,7 @@ paths:
   /v1/chain-runs/{id}/steps/{job}:
     get:
       operationId: getChainStep
-      summary: The executions and inputs of a step
+      summary: The executions, inputs and items of a step
       x-role: read
       parameters:
         - $ref: '#/components/parameters/IdInPath'
@@ -190,6 +191,10 @@ paths:
                     type: array
                     description: of its newest run, without output
                     items: {$ref: '#/components/schemas/Execution'}
+                  items:
+                    type: array
+                    description: in the order of the list; absent unless its newest run has items
+                    items: {$ref: '#/components/schemas/Item'}
                   inputs:
                     type: object
                     description: the results that it got, by parent
@@ -385,6 +390,27 @@ components:
             absent if there are none
         optional: {type: boolean, description: also met if the parent was not needed; absent if false}
 
+    ItemCount:
+      type: object
+      description: of a step with for_each, while it runs and afterwards
+      properties:
+        count: {type: integer}
+        succeeded: {type: integer}
+    Item:
+      type: object
+      required: [index, state]
+      properties:
+        index: {type: integer, description: 'its position in the list, from 0'}
+        value:
+          type: string
+          description: as in DKRON_ITEM; absent if a parent is hidden from the caller, or the execution of the step is no longer kept
+        state:
+          type: string
+          enum: [scheduled, running, lost, success, failed, cancelled, undone]
+          description: undone if the step has ended, and the item never started or its execution is no longer kept
+        error: {type: string, description: 'of its last failed attempt, until it has succeeded'}
+        execution: {type: string, description: 'its last attempt, while that is kept'}
+
     VerdictState:
       type: string
       enum: [success, failed, missed, not_reached, running, waiting, not_needed, stale, cancelled, unknown]
@@ -402,6 +428,7 @@ components:
         started_at: {type: string, format: date-time}
         finished_at: {type: string, format: date-time}
         marked: {type: string, description: 'who has marked its failure as done, and why'}
+        items: {$ref: '#/components/schemas/ItemCount'}
     ChangedDay:
       type: object
       description: an undone day that starts only when a person has chosen where
@@ -410,7 +437,7 @@ components:
         at: {type: string, format: date-time, description: the instant of its first job}
         day: {type: string, format: date}
         unit: {type: string}
-        reason: {type: string, enum: [step-gone, left-out, files-overwritten]}
+        reason: {type: string, enum: [step-gone, left-out, files-overwritten, workspace-gone]}
         start: {type: array, items: {type: string}, description: the steps from which it would run completely; empty if there are none to offer}
         message: {type: string, description: what has changed and what to do}
     RepairItem:
@@ -437,6 +464,7 @@ components:
           description: its first job; absent, like trigger and backfill, if the caller may not see it
         trigger: {type: string, description: why the first job ran}
         backfill: {type: string, description: 'the id of the backfill that started it, if one did'}
+        task: {type: string, description: 'the key of the task of root that it works for. It then has no day, and only a retry of the task continues it'}
         at: {type: string, format: date-time, description: the instant that its runs work for}
         timezone: {type: string, description: 'in which at has its date; absent if an older version began it'}
         started_at: {type: string, format: date-time}
@@ -461,7 +489,7 @@ components:
                 description: >-
                   why it is in this state, such as parents, condition, overlap, inactive, added, not-in-chain-run,
                   independent-parent, later-instant, incomplete-period, started, period-joined, params-differ, no-timezone, runs-under-way,
-                  ran-elsewhere, taken-over, outdated, when, missing-key, edited, chain-timeout or marked; lost also for a running step
+                  ran-elsewhere, taken-over, outdated, when, missing-key, edited, chain-timeout, workspace-gone or marked; lost also for a running step
               waits_for: {type: array, items: {type: string}, description: the parents that have not ended}
               blocked_by:
                 type: array
@@ -474,6 +502,8 @@ components:
                 description: of its executions; absent, like the times, unless it started
               started_at: {type: string, format: date-time}
               finished_at: {type: string, format: date-time, nullable: true}
+              items: {$ref: '#/components/schemas/ItemCount'}
+              workspace: {type: string, description: 'of a head: where the workspace of its steps is, as node:NAME or volume:NAME; absent after a success'}
               tolerated: {type: boolean, description: true for a failure that allow_failure covers; otherwise absent}
               needed:
                 type: boolean
@@ -486,5 +516,5 @@ components:
         restarts:
           type: array
           items: {type: string}
-          description: the jobs that the caller's resume would start; empty if it is repeated or changed
+          description: the jobs that the caller's resume would start; empty if it is repeated or changed, or works for a task
         changed: {$ref: '#/components/schemas/ChangedDay'}

@@ -199,6 +199,7 @@ components:
         result: {type: object, additionalProperties: {type: string}}
         result_omitted: {type: boolean, description: 'true if its result was invalid, such as one above 4 KiB'}
         exit_code: {type: integer}
+        chain_run: {type: string, description: 'for a task of a pipeline: the chain run that works for it, or that a retry continues'}
         progress: {type: number, description: 'of its running method, 0 to 1; only when it is read by its key'}
         message: {type: string, description: the status line that goes with progress}
         created:

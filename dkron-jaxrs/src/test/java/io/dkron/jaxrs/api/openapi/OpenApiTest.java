@@ -154,9 +154,20 @@ class OpenApiTest {
                 .build()
                 .told(List.of(new Notification(
                         Notification.Channel.MAIL, Notification.Moment.END, false, 3, Instant.EPOCH, "no")));
-        assertThat(fields("Execution"))
-                .isEqualTo(keys(Json.render(json -> ExecutionJson.write(
-                        json, cut, Profile.V4, ExecutionJson.View.LISTED, -1, Optional.of(JobStatus.FAILED)))));
+        Execution item = cut.with()
+                .input(cut.input().withTask(new TaskInput(TaskInput.keyOfItem(1, 3), 1, 1, "")))
+                .build();
+        Map.of(cut, List.of("item", "item_of"), item, List.of("task"))
+                .forEach((run, absent) -> assertThat(fields("Execution").stream()
+                                .filter(name -> !absent.contains(name))
+                                .toList())
+                        .isEqualTo(keys(Json.render(json -> ExecutionJson.write(
+                                json,
+                                run,
+                                Profile.V4,
+                                ExecutionJson.View.LISTED,
+                                -1,
+                                Optional.of(JobStatus.FAILED))))));
         Map<String, Object> told =
                 Json.object(((List<?>) Json.readObject(ExecutionJson.write(cut, Profile.V4, ExecutionJson.View.SINGLE))
                                 .get("notifications"))

@@ -212,6 +212,11 @@ public final class ExecutionService {
         return model.unended();
     }
 
+    /** From memory; empty unless it runs or waits. */
+    public Optional<Execution> unended(JobName job, ExecutionId id) {
+        return model.unended(job, id);
+    }
+
     /** Executions that run, wait or are lost, in no order. */
     public List<Execution> unsettled() {
         return model.unsettled();

@@ -1,5 +1,6 @@
 package io.dkron.server.service.execution;
 
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
@@ -145,7 +146,7 @@ public final class ShownExecutions implements ReadRoom.Part {
     }
 
     private static boolean runs(Execution execution) {
-        return execution.state() == ExecutionState.RUNNING;
+        return execution.state() == ExecutionState.RUNNING && !CompositeRun.is(execution);
     }
 
     /** How many bytes of this row's output are shown. */

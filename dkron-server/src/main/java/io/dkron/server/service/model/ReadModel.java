@@ -2,6 +2,7 @@ package io.dkron.server.service.model;
 
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
@@ -164,7 +165,9 @@ public final class ReadModel implements BatchListener {
 
     /** The number of running executions. */
     public long running() {
-        return unended.all().filter(e -> e.state() == ExecutionState.RUNNING).count();
+        return unended.all()
+                .filter(e -> e.state() == ExecutionState.RUNNING && !CompositeRun.is(e))
+                .count();
     }
 
     /** An execution that runs or waits. */

@@ -49,6 +49,15 @@ public record ChainRunService(
                 .toList();
     }
 
+    /** As {@link #of}, without those of tasks. */
+    public List<ChainRun> ofDays(Collection<Job> roots, int each) {
+        return roots.stream()
+                .flatMap(root -> ChainRun.ofDays(
+                        stored.list(ChainRunIds.prefixOf(root.state().uid()), Integer.MAX_VALUE), each))
+                .sorted(NEWEST_FIRST)
+                .toList();
+    }
+
     /** Without the results, which only the leader needs. */
     public List<ChainStep> steps(ChainRun run) {
         return stored.steps(run).map(ChainStep::withoutResults).toList();
