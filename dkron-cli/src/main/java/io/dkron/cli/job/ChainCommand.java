@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             ChainCommand.ListRuns.class,
             ChainCommand.Get.class,
+            ChainItemsCommand.class,
             ChainCommand.Resume.class,
             ChainCommand.Cancel.class,
             ChainCommand.Mark.class,
@@ -49,6 +50,14 @@ public final class ChainCommand implements Callable<Integer> {
 
     private static List<String> row(String... cells) {
         return Stream.of(cells).map(Safe::text).toList();
+    }
+
+    private static String worksFor(Map<String, Object> run, JobZoneReader zones) {
+        return run.containsKey("task")
+                ? "task " + Fields.text(run, "task")
+                : Fields.time(run, "at")
+                        .map(zones.of(Fields.text(run, "root"), run)::zoned)
+                        .orElse("-");
     }
 
     /** {@code dkron chain list}. */
@@ -95,9 +104,7 @@ public final class ChainCommand implements Callable<Integer> {
             rows.add(row("STARTED", "FOR", "ROOT", "STATE", "DURATION", "FAILED", "CHAIN RUN"));
             runs.forEach(run -> rows.add(row(
                     Fields.time(run, "started_at").map(when()::both).orElse("-"),
-                    Fields.time(run, "at")
-                            .map(zones.of(Fields.text(run, "root"), run)::zoned)
-                            .orElse("-"),
+                    worksFor(run, zones),
                     Fields.text(run, "root"),
                     Fields.text(run, "state"),
                     ChainRunFollower.took(run).orElse("-"),
@@ -142,18 +149,24 @@ public final class ChainCommand implements Callable<Integer> {
         }
 
         private void table(Map<String, Object> run, List<Map<String, Object>> jobs, JobZoneReader zones) {
-            out().println(Safe.text("chain run " + id + ": " + Fields.text(run, "state") + ", for "
-                    + Fields.time(run, "at")
-                            .map(zones.of(Fields.text(run, "root"), run)::zoned)
-                            .orElse("-")));
+            out().println(Safe.text(
+                    "chain run " + id + ": " + Fields.text(run, "state") + ", for " + worksFor(run, zones)));
             List<List<String>> rows = new ArrayList<>();
             rows.add(row("JOB", "STATE", "DURATION", "WHY"));
             jobs.forEach(job -> rows.add(row(
                     Fields.text(job, "name"),
-                    ChainRunFollower.state(job),
+                    ChainRunFollower.state(job) + ChainRunFollower.itemCount(job),
                     ChainRunFollower.took(job).orElse("-"),
                     Fields.text(job, "message"))));
             out().println(TextTable.of(rows));
+            jobs.stream()
+                    .filter(job -> job.containsKey("workspace"))
+                    .forEach(job -> out().println(Safe.text("workspace of " + Fields.text(job, "name") + ": "
+                            + Fields.text(job, "workspace").replaceFirst(":", " "))));
+            if (run.containsKey("task") && !Set.of("running", "success").contains(Fields.text(run, "state"))) {
+                out().println(Safe.text("continue with: dkron task retry " + Fields.text(run, "root") + " "
+                        + Fields.text(run, "task")));
+            }
         }
     }
 

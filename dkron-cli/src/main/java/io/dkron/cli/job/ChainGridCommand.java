@@ -117,7 +117,7 @@ final class ChainGridCommand extends ApiCommand {
                 lines.computeIfAbsent(
                                 byDay ? Fields.text(verdict, "day") : lineOf(verdict),
                                 any -> new ArrayList<>(Collections.nCopies(jobs.size(), "-")))
-                        .set(i, stateOf(verdict));
+                        .set(i, stateOf(verdict) + ChainRunFollower.itemCount(verdict));
             }
         }
         if (lines.isEmpty()) {

@@ -59,7 +59,7 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
 
     /** Such as {@code " in attempt 2"}; empty text unless the step has ended after a retry. Only its executions tell. */
     private String lastAttempt(String id, Map<String, Object> job) {
-        if (took(job).isEmpty()) {
+        if (took(job).isEmpty() || job.containsKey("items")) {
             return "";
         }
         int last = api.find(Call.get(path(id) + "/steps/" + Call.encoded(Fields.text(job, "name")))).stream()
@@ -71,7 +71,7 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
     }
 
     private void print(String id, Map<String, Object> job) {
-        String line = Safe.text(Fields.text(job, "name") + ": " + outcome(job, lastAttempt(id, job)));
+        String line = Safe.text(Fields.text(job, "name") + ": " + outcome(job, itemCount(job) + lastAttempt(id, job)));
         out.println(
                 switch (Fields.text(job, "state")) {
                     case "success" ->
@@ -91,6 +91,14 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
         } else if (!state.equals("running") && !state.equals("success") && resumable) {
             out.println("  continue with: dkron chain resume " + Safe.text(id));
         }
+    }
+
+    /** Such as {@code " (37 of 40)"}; empty text unless the step or verdict has items. */
+    static String itemCount(Map<String, Object> step) {
+        Map<String, Object> items = Fields.object(step, "items");
+        return items.isEmpty()
+                ? ""
+                : " (" + Fields.number(items, "succeeded") + " of " + Fields.number(items, "count") + ")";
     }
 
     static List<Map<String, Object>> jobs(Map<String, Object> run) {

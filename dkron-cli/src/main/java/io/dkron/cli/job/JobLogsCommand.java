@@ -4,6 +4,7 @@ import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
+import io.dkron.core.execution.CompositeRun;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +86,11 @@ final class JobLogsCommand extends ApiCommand {
     private void noteWait(Map<String, Object> run) {
         if (Runs.waitsForWorker(run)) {
             note(Safe.text(Runs.node(run)) + ": waits for a worker");
+        } else if (Runs.node(run).equals(CompositeRun.ITEMS.node())) {
+            note(Safe.text(
+                    "its items have the output; see: dkron chain items " + Fields.text(run, "chain_run") + " " + name));
+        } else if (Runs.node(run).equals(CompositeRun.STEPS.node())) {
+            note(Safe.text("its steps have the output; see: dkron chain get " + Fields.text(run, "chain_run")));
         }
     }
 
@@ -96,8 +102,9 @@ final class JobLogsCommand extends ApiCommand {
         // For an unknown job, this request fails with the API's message.
         List<Map<String, Object>> newest = api.ask(Call.get(Call.job(name, "/executions?_end=1&output_size_limit=0")))
                 .objects();
-        Optional<String> group =
-                execution.or(() -> newest.stream().findFirst().map(run -> Fields.number(run, "group")));
+        Optional<String> group = execution.or(() -> newest.stream()
+                .findFirst()
+                .map(run -> run.containsKey("item") ? Fields.text(run, "item_of") : Fields.number(run, "group")));
         return group.flatMap(runs::ofGroup).orElse(List.of()).stream()
                 .filter(run ->
                         node.filter(wanted -> !wanted.equals(Runs.node(run))).isEmpty())

@@ -52,7 +52,9 @@ final class RunText {
     }
 
     static String trigger(Map<String, Object> run) {
-        return Fields.text(run, "trigger") + by(run, "started_by");
+        return run.containsKey("item")
+                ? "item " + Fields.number(run, "item")
+                : Fields.text(run, "trigger") + by(run, "started_by");
     }
 
     static String queued(Map<String, Object> run) {
