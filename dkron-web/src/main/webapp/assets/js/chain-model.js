@@ -23,6 +23,11 @@ export function needsOf({ parent_job: parent, needs }) {
     return [...(parent ? [{ job: String(parent) }] : []), ...(Array.isArray(needs) ? needs.filter((need) => need?.job) : [])];
 }
 
+/** With for_each, the field tasks only limits the items. @param {{tasks?: unknown, for_each?: unknown}} job */
+export function takesTasks(job) {
+    return Boolean(job.tasks) && !job.for_each;
+}
+
 /** One text for each key: mode=new|mixed, or mode!=old. @param {Need['when']} when */
 export function whenTerms(when) {
     const quoted = (/** @type {string} */ value) => (/^[^\s|,"]+$/.test(value) ? value : JSON.stringify(value));

@@ -2,7 +2,8 @@
 
 /**
  * @typedef {{at: string, day: string, state: string, reason?: string, chain_run?: string, execution?: string, started_at?: string,
- *     finished_at?: string, marked?: string, unit?: string, groups?: string[], hiddenUndone?: boolean}} Verdict
+ *     finished_at?: string, marked?: string, unit?: string, groups?: string[], hiddenUndone?: boolean,
+ *     items?: import('./pipeline-model.js').ItemCount}} Verdict
  * @typedef {{name: string, timezone: string, instants: Verdict[]}} Row
  * @typedef {{key: string, at: string, day: string, cells: Map<string, Verdict[]>}} Column
  * @typedef {Verdict & {job: string, zone: string}} Undone `job` is empty for followers that the caller may not read

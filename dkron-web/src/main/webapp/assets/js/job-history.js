@@ -12,7 +12,8 @@ import { number, say, sayCount } from './words.js';
 
 /**
  * @typedef {{id: string, state: string, node_name: string, attempt: number, trigger: string, started_at: string, finished_at: string,
- *     worker: string|undefined, details?: Record<string, string>, at?: string, backfill?: string, chain_run?: string, task?: string}} Execution
+ *     worker: string|undefined, details?: Record<string, string>, at?: string, backfill?: string, chain_run?: string, task?: string,
+ *     item?: number}} Execution
  * @typedef {{group: string, status: string, members: Execution[], startedAt: number, finishedAt: number|null, resume?: HTMLElement|null}} Group
  * @typedef {{trigger: string, queued_at: string, due_at: string, at?: string, backfill?: string, waits_for: string[]}} QueuedRun
  * @typedef {object} View
@@ -159,7 +160,7 @@ function executionRow(execution, group, view) {
             endedLate(execution) ? el('div', { class: 'muted', title: say('run.late') }, say('job.endedLate')) : null),
         el('td', {}, took), el('td', {}, bdi(execution.node_name)),
         el('td', { class: execution.attempt > 1 ? '' : 'muted' }, number(execution.attempt)),
-        el('td', { class: 'muted' }, triggerWord(execution.trigger)));
+        el('td', { class: 'muted' }, execution.item === undefined ? triggerWord(execution.trigger) : say('items.item', String(execution.item))));
 }
 
 /**

@@ -56,7 +56,7 @@ export class ResumeOffer {
 
 /** @param {Job} job @param {object[]} executions @returns {Failure|null} */
 function newestFailure(job, executions) {
-    const [newest] = needsOf(job).length > 0 ? groups(executions, job.recent) : [];
+    const [newest] = needsOf(job).length > 0 ? groups(executions.filter((each) => !('item' in each)), job.recent) : [];
     const chainRun = newest?.members[0].chain_run;
     return chainRun && ['failed', 'partially_failed'].includes(newest.status) ? { group: newest.group, chainRun } : null;
 }
@@ -67,6 +67,6 @@ function newestFailure(job, executions) {
  * @param {string} job
  * @param {string} group
  */
-function isStillFailed({ state, repeated, root, jobs }, job, group) {
-    return state !== 'running' && !repeated && root !== job && jobs.some((step) => step.name === job && String(step.group) === group && step.state === 'failed');
+function isStillFailed({ state, repeated, root, task, jobs }, job, group) {
+    return state !== 'running' && !repeated && !task && root !== job && jobs.some((step) => step.name === job && String(step.group) === group && step.state === 'failed');
 }

@@ -1,8 +1,9 @@
 // The tab of a job's tasks. Its address holds the state and cursor of the list, and the key of the task that is shown.
 
-import { jobApi, runPage, tasksPage } from './address.js';
+import { jobApi, pipelinePage, runPage, tasksPage } from './address.js';
 import { wordsOf } from './ansi.js';
 import { ApiError, get, request } from './api.js';
+import { takesTasks } from './chain-model.js';
 import { bdi, el, setChildren, timeNode } from './dom.js';
 import { fact, pairs } from './facts.js';
 import { keepFocus } from './focus.js';
@@ -15,7 +16,7 @@ import { number, say, sayCount } from './words.js';
 
 /**
  * @typedef {import('./task-failures.js').Failure & {state: string, held?: boolean, due_at?: string, finished_at?: string, attempts: number,
- *     partition?: string, cancel_requested?: boolean, retriable?: boolean, successor_at?: string, asked_at?: string, execution?: string,
+ *     partition?: string, cancel_requested?: boolean, retriable?: boolean, successor_at?: string, asked_at?: string, execution?: string, chain_run?: string,
  *     result?: object, result_omitted?: boolean, progress?: number, message?: string, params?: object, payload?: string}} Task
  * @typedef {{state: string, cursor: string, task: string}} Place
  * @typedef {{counts: Record<string, number>, first_due_at: string|null, under_way?: string, failures?: string, tasks: Task[], cursor?: string}} TaskList
@@ -175,11 +176,11 @@ class TasksTab {
         const ended = ENDED.includes(place.state) && endedCount(counts);
         const first = list.first_due_at ? Date.parse(list.first_due_at) : null;
         /** @type {(node: HTMLElement, shown: unknown[], build: () => unknown[]) => void} */
-        const draw = (node, shown, build) => setChildren(node, JSON.stringify([place, Boolean(job.tasks), shown]), () => build().filter(Boolean));
+        const draw = (node, shown, build) => setChildren(node, JSON.stringify([place, takesTasks(job), shown]), () => build().filter(Boolean));
         keepFocus();
         draw(this.#add, [job.params], () => [actions.forAdding()]);
         draw(this.#notices, [counts.held, bulk, bulk && counts], () => [this.#bulkNotice(list), heldNotice(list, actions),
-            job.tasks ? null : el('p', { class: 'banner' }, say('tasks.noField'))]);
+            takesTasks(job) ? null : el('p', { class: 'banner' }, say('tasks.noField'))]);
         draw(this.#found, [found], () => (place.task ? this.#foundNodes(job, place.task, found, actions) : []));
         draw(this.#counts, [counts, first, Number(first) <= Date.now()], () => [this.#countLinks(place, counts), backlog(job, first)]);
         draw(this.#failures, [failures, counts.failed, list.failures, bulk], () => (failures ? this.#failureNodes(failures, list, actions) : []));
@@ -327,6 +328,7 @@ function factsOf(job, task) {
         error || ending ? fact(say('tasks.error'), error?.startsWith(ending) ? null : bdi(ending), error ? lines(error) : null) : null,
         pairs(result).length > 0 ? fact(say('tasks.result'), pairs(result)) : null,
         task.result_omitted ? fact(say('tasks.result'), say('tasks.result.omitted')) : null,
+        task.chain_run ? fact(say('chain.run'), el('a', { href: pipelinePage({ run: task.chain_run }) }, say('chain.run.show'))) : null,
         execution ? fact(say(task.state === 'running' ? 'tasks.earlierExecution' : 'tasks.execution'), el('a', { href: runPage(job.name, execution) }, bdi(execution, { class: 'mono' }))) : null,
     ];
 }

@@ -5,7 +5,7 @@ import { actionButton, cancelRuns, deleteJob, runJob, setDisabled } from './acti
 import { editPage, jobApi, jobPage, newPage, pipelinePage, readPath, runPage } from './address.js';
 import { ApiError, get, request } from './api.js';
 import { Cells } from './cells.js';
-import { needsOf } from './chain-model.js';
+import { needsOf, takesTasks } from './chain-model.js';
 import { setRefusal } from './cluster.js';
 import { agoNode, countIn } from './counting.js';
 import { bdi, el, foldButton, instantNode, setChildren, setText } from './dom.js';
@@ -404,7 +404,7 @@ class Job extends Page {
     #drawTabs() {
         const { job } = this;
         const offered = { chain: Boolean(job.parent_job || job.needs || job.dependent_jobs?.length), backfills: canBackfill(job), deliveries: Boolean(job.hook),
-            tasks: Boolean(job.tasks || this.#situation().tasks) };
+            tasks: Boolean(takesTasks(job) || this.#situation().tasks) };
         const tabs = TABS.filter((tab) => tab === this.tab || offered[tab] !== false);
         setChildren(this.tabs, `${tabs} ${this.#address({})}`, () => tabs.map((tab) => el('a', {
             href: tab === 'chain' ? pipelinePage({ job: this.name, step: this.name }) : this.#address({ tab }), 'aria-current': tab === this.tab ? 'page' : null,

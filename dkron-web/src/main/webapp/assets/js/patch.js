@@ -32,6 +32,11 @@ export function groups(executions, recent = []) {
         });
 }
 
+/** Whether it stands for the items of a step, or for the steps of a task, and so runs on no node. @param {{node_name: string}} execution */
+export function isComposite({ node_name: node }) {
+    return node === 'dkron:items' || node === 'dkron:steps';
+}
+
 function extent(members) {
     const starts = members.map((member) => instant(member.started_at)).filter((at) => at !== null);
     const ends = members.map((member) => instant(member.finished_at));

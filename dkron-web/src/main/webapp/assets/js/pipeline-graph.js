@@ -3,7 +3,7 @@
 import { needTerms } from './chain-model.js';
 import { el, setChildren, setText } from './dom.js';
 import { drawableLevels } from './pipeline-model.js';
-import { took } from './pipeline-runs.js';
+import { itemWords, took } from './pipeline-runs.js';
 import { lookOf, statusIcon, statusWord } from './status.js';
 import { svg } from './svg.js';
 import { plain } from './text.js';
@@ -68,7 +68,7 @@ export class PipelineGraph {
     show(all, selected, address) {
         const levels = drawableLevels(all);
         const steps = all.filter(({ name }) => levels.has(name));
-        const structure = JSON.stringify(steps.map(({ name, needs, suspended }) => [name, needs, suspended]));
+        const structure = JSON.stringify(steps.map(({ name, needs, suspended, items, on_failure: onFailure }) => [name, needs, suspended, Boolean(items), onFailure]));
         const changed = structure !== this.#structure;
         if (changed) {
             this.#cards = new Map(steps.map(({ name }) => [name, el('a', { 'data-job': name, 'data-focus': `card ${name}` })]));
@@ -108,8 +108,8 @@ export class PipelineGraph {
         const graph = new this.#dagre.graphlib.Graph().setGraph({ rankdir, ...SPACING });
         const id = (/** @type {string} */ name) => `job ${name}`; // dagre keeps ids in plain objects, where "constructor" is taken
         this.#cards.forEach((card, name) => graph.setNode(id(name), { width: card.offsetWidth, height: card.offsetHeight }));
-        steps.forEach(({ name, needs }) => needs.filter(({ job }) => this.#cards.has(job)).forEach((need) => {
-            graph.setEdge(id(need.job), id(name), { from: need.job, to: name, optional: need.optional, ...edgeLabel(needTerms(need)) });
+        steps.forEach(({ name, needs, on_failure: onFailure }) => needs.filter(({ job }) => this.#cards.has(job)).forEach((need) => {
+            graph.setEdge(id(need.job), id(name), { from: need.job, to: name, optional: need.optional, ...edgeLabel(onFailure ? [say('pipelines.anyFailure')] : needTerms(need)) });
         }));
         this.#dagre.layout(graph);
         this.#cards.forEach((card, name) => {
@@ -153,7 +153,8 @@ function fillCard(card, step, selected, href) {
     const name = () => el('bdi', {}, plain(step.name).split(/(?<=[_.])/).map((part) => [part, el('wbr')]));
     setChildren(card, JSON.stringify(step), () => [name(), el('span', { class: 'flow-detail' }, statusIcon(step.state),
         el('span', { class: 'flow-state' }, step.state ? statusWord(step.state) : say('pipelines.noPart')), el('span', { class: 'muted' }, took(step))),
-    step.suspended ? el('span', { class: 'flow-detail muted' }, statusWord('suspended')) : []]);
+    step.items ? el('span', { class: 'flow-detail muted' }, say('items.title'), ' ', itemWords(step)) : [],
+        step.suspended ? el('span', { class: 'flow-detail muted' }, statusWord('suspended')) : []]);
 }
 
 /** The lines on an arrow, and the room that dagre leaves for them. The step's panel has what is cut. @param {string[]} terms */

@@ -6,7 +6,7 @@ import { pipelinePage, runPage } from './address.js';
 import { bdi, el, setChildren } from './dom.js';
 import { cellOf, columnsOf, hasSeveralADay, hiddenVerdict, instantsOf, perDay, shownState, timesOf } from './grid-model.js';
 import { readColumns, readRange } from './grid-reader.js';
-import { took } from './pipeline-runs.js';
+import { itemWords, took } from './pipeline-runs.js';
 import { chip, lookOf, statusIcon, statusWord } from './status.js';
 import { plain } from './text.js';
 import { clock, dateWords, instant, knownZone, stamp } from './time.js';
@@ -22,7 +22,7 @@ const MAX_ROWS = 200;
 const MAX_ROOMY_ROWS = 8; // with more, the cells are small and have no duration below them, so that all fit on the first screen
 const SIZES = ['30', '90'];
 const EXPLAINED = ['expired', 'no-record', 'parent-expired', 'lost', 'rollback', 'inactive', 'schedule', 'added', 'when', 'condition', 'missing-key',
-    'edited', 'chain-timeout'];
+    'edited', 'chain-timeout', 'workspace-gone'];
 /** @type {Record<string, [number, number]>} rows and columns to move by */
 const MOVES = { ArrowUp: [-1, 0], ArrowDown: [1, 0], ArrowLeft: [0, -1], ArrowRight: [0, 1] };
 
@@ -231,11 +231,11 @@ function stateOf(verdict) {
 function cell(name, verdict, column) {
     const { at, unit = '', reason = '', marked, chain_run: run, execution } = verdict;
     const state = stateOf(verdict);
-    const words = plain([`${name}, ${column}: ${statusWord(state)}`, unit, marked, EXPLAINED.includes(reason) && say(`grid.reason.${reason}`), took(verdict)].filter(Boolean).join(', '));
+    const words = plain([`${name}, ${column}: ${statusWord(state)}`, itemWords(verdict), unit, marked, EXPLAINED.includes(reason) && say(`grid.reason.${reason}`), took(verdict)].filter(Boolean).join(', '));
     const href = run ? pipelinePage({ run, step: name, ...gridPlace() }) : execution && runPage(name, execution);
     return [
-        el(href ? 'a' : 'span', { class: `state-square is-${lookOf(state)}`, href, role: href ? null : 'img', title: words, 'aria-label': words, tabindex: '-1',
-            'data-state': state, 'data-focus': `cell ${at} ${name} ${unit}`.trim() }, statusIcon(state)),
+        el(href ? 'a' : 'span', { class: `state-square ${verdict.items ? 'counted' : ''} is-${lookOf(state)}`, href, role: href ? null : 'img', title: words, 'aria-label': words, tabindex: '-1',
+            'data-state': state, 'data-focus': `cell ${at} ${name} ${unit}`.trim() }, statusIcon(state), itemWords(verdict) || null),
         took(verdict) ? el('span', { class: 'muted took', 'aria-hidden': 'true' }, took(verdict)) : null,
     ];
 }

@@ -5,10 +5,12 @@ import { instant } from './time.js';
 
 /**
  * @typedef {import('./chain-model.js').Need} Need
- * @typedef {{jobs: {name: string, head?: string, needs: Need[], join: string, disabled: boolean, suspended?: boolean}[]}} Pipeline
+ * @typedef {{jobs: {name: string, head?: string, needs: Need[], join: string, disabled: boolean, suspended?: boolean, on_failure?: boolean}[]}} Pipeline
+ * @typedef {{count: number, succeeded: number}} ItemCount
  * @typedef {{name: string, state: string, needs: Need[], join?: string, reason?: string, message?: string, group?: string,
+ *     items?: ItemCount, workspace?: string, on_failure?: boolean,
  *     needed?: boolean, tolerated?: boolean, suspended?: boolean, started_at?: string, finished_at?: string|null}} Step its state is empty if it takes no part in the chain run
- * @typedef {{id: string, state: string, root?: string, backfill?: string, at: string, started_at: string, finished_at: string|null,
+ * @typedef {{id: string, state: string, root?: string, backfill?: string, task?: string, at: string, started_at: string, finished_at: string|null,
  *     timezone?: string, resumes: number, repeated?: boolean, restarts?: string[], changed?: {at: string, day: string}, jobs: Step[]}} ChainRun
  * @typedef {{ready: number, start: number, end: number, after?: Timing, critical: boolean}} Timing after: the step that made it ready
  * @typedef {{names: string[], head?: string, first?: string, has: (job: string) => boolean}} Subject
@@ -96,10 +98,11 @@ export function isBroken({ state, reason }) {
 /**
  * The chain run that stands for the pipeline: the newest, unless the newest fresh one of any root did not succeed.
  * @param {Pipeline} pipeline
- * @param {ChainRun[]} runs newest first
+ * @param {ChainRun[]} all newest first
  * @returns {ChainRun|undefined}
  */
-export function notableRun(pipeline, runs) {
+export function notableRun(pipeline, all) {
+    const runs = all.every(({ task }) => task) ? all.slice(0, 1) : all.filter(({ task }) => !task); // a task has no day
     const newest = new Set([runs[0], ...rootsOf(pipeline).map((name) => runs.find(({ root, backfill }) => root === name && !backfill))]);
     return runs.find((run) => newest.has(run) && run.state !== 'success' && !run.repeated) ?? runs[0];
 }

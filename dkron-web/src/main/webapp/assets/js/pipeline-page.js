@@ -2,7 +2,7 @@
 
 import { may } from './account.js';
 import { actionButton, doing } from './actions.js';
-import { jobApi, jobPage, pipelinePage } from './address.js';
+import { jobApi, jobPage, pipelinePage, tasksPage } from './address.js';
 import { get } from './api.js';
 import { confirmCancel, confirmResume, findChainRun, nullIfDeleted } from './chain-resume.js';
 import { bdi, el, instantNode, setChildren } from './dom.js';
@@ -182,6 +182,8 @@ export class PipelinePage extends Page {
             isResumable(run) ? resume : [], run.changed && may('run') ? this.#repairButton(run.changed.day) : [],
             run.state === 'running' && may('run') ? cancel : [],
             run.state === 'incomplete' ? el('p', { class: 'muted' }, say('pipelines.incomplete')) : [],
+            run.task && !['running', 'success'].includes(run.state) ? el('p', { class: 'muted' }, say('chain.retryTask')) : [],
+            run.jobs.flatMap(({ workspace }) => (workspace ? el('p', { class: 'muted' }, say('chain.workspace'), ' ', bdi(workspace.replace(':', ' '))) : [])),
             run.changed ? el('p', { class: 'muted' }, say('chain.changed')) : [],
             run.repeated ? el('p', { class: 'muted' }, say('chain.repeated')) : []];
     }
@@ -224,5 +226,7 @@ function undoneHead({ job, state, at, zone, chain_run: run }) {
 function runWords(run, zone) {
     const notes = [took(run), run.resumes > 0 && sayCount('chain.run.resumes', run.resumes),
         run.backfill && el('a', { href: `${jobPage(run.root)}?backfill=${encodeURIComponent(run.backfill)}` }, say('trigger.backfill'))];
-    return [say('chain.run.for'), ' ', instantNode(Number(instant(run.at)), zoneOfWork(run, zone)), el('span', { class: 'muted' }, notes.filter(Boolean).map((each) => [' \u00b7 ', each]))];
+    const work = run.task ? el('a', { href: tasksPage(String(run.root), { task: run.task }) }, say('chain.run.task'), ' ', bdi(run.task, { class: 'mono' }))
+        : instantNode(Number(instant(run.at)), zoneOfWork(run, zone));
+    return [say('chain.run.for'), ' ', work, el('span', { class: 'muted' }, notes.filter(Boolean).map((each) => [' \u00b7 ', each]))];
 }

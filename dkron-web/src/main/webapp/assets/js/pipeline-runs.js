@@ -33,6 +33,11 @@ export function took(run) {
     return start === null || end === null ? '' : span(end - start);
 }
 
+/** Such as "37 of 40"; empty without items. @param {{items?: import('./pipeline-model.js').ItemCount}} step or a verdict */
+export function itemWords({ items }) {
+    return items ? say('items.count', number(items.succeeded), number(items.count)) : '';
+}
+
 /** @param {string} state @param {string} words @param {string} href @param {object} attributes */
 function square(state, words, href, attributes) {
     return el('a', { class: `state-square is-${lookOf(state)}`, href, title: words, 'aria-label': words, ...attributes }, statusIcon(state));
@@ -40,7 +45,7 @@ function square(state, words, href, attributes) {
 
 /** The newest is at the right, as in the list of jobs. @param {ChainRun[]} runs @param {string} zone @param {string} [shown] its id */
 export function runStrip(runs, zone, shown) {
-    return el('div', { class: 'run-strip', role: 'group', 'aria-label': say('chain.grid') }, [...runs].reverse().map(({ id, at, state, timezone, root = '' }) => square(
-        state, `${plain(root)} ${instantWords(Number(instant(at)), Date.now(), zoneOfWork({ timezone }, zone))}: ${statusWord(state)}`, pipelinePage({ run: id }),
+    return el('div', { class: 'run-strip', role: 'group', 'aria-label': say('chain.grid') }, [...runs].reverse().map(({ id, at, state, timezone, task, root = '' }) => square(
+        state, `${plain(root)} ${task ?? instantWords(Number(instant(at)), Date.now(), zoneOfWork({ timezone }, zone))}: ${statusWord(state)}`, pipelinePage({ run: id }),
         { 'data-focus': `run ${id}`, 'aria-current': id === shown ? 'true' : null })));
 }

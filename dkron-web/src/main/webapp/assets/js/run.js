@@ -12,7 +12,7 @@ import { readZone } from './job-zones.js';
 import { bind } from './keys.js';
 import { LogView, lineOf } from './log-view.js';
 import { Page } from './page.js';
-import { applyJob, endedLate, groups, putExecution, unfinished, waitsForWorker } from './patch.js';
+import { applyJob, endedLate, groups, isComposite, putExecution, unfinished, waitsForWorker } from './patch.js';
 import { navigate } from './prefix.js';
 import { limitWords, reasonOf } from './reason.js';
 import { nodeTimeline } from './runs-address.js';
@@ -126,7 +126,7 @@ class Run extends Page {
     /** No event tells of a pull or of the container, so the page asks until there is one. */
     #awaitContainer() {
         const { state, details } = this.execution;
-        if (this.#detailsTimer || state !== 'running' || !['docker', 'kubernetes'].includes(this.definition.executor)
+        if (this.#detailsTimer || state !== 'running' || isComposite(this.execution) || !['docker', 'kubernetes'].includes(this.definition.executor)
             || ((details?.container_id || details?.pod) && !details.phase)) {
             return;
         }
@@ -222,7 +222,7 @@ class Run extends Page {
         this.cancelButton.hidden = !unfinished(execution.state);
         this.settleButton.hidden = execution.state !== 'lost' && !(execution.state === 'running' && execution.details?.overdue);
         this.#resumeLink.hidden = !this.resumable;
-        this.runButton.hidden = Boolean(execution.task); // a manual run would lack the payload
+        this.runButton.hidden = Boolean(execution.task) || execution.item !== undefined; // a manual run would lack the payload or the item
         setRefusal(this.runButton, runRefusal(this.definition));
         setRefusal(this.cancelButton, roleRefusal('run', this.definition));
         setRefusal(this.settleButton, roleRefusal('run', this.definition));
@@ -362,12 +362,13 @@ function factsOf(execution, zone) {
     const due = instant(execution.scheduled_at);
     const trigger = ['schedule', 'manual', 'dependent', 'retry', 'create', 'backfill', 'hook', 'task'].includes(execution.trigger) ? say(`trigger.${execution.trigger}`) : bdi(execution.trigger ?? '');
     return [
-        fact(say('run.node'), el('a', { href: nodeTimeline(execution.node_name, started, ended), title: say('runs.onNode.then', plain(execution.node_name)) }, bdi(execution.node_name))),
+        fact(say('run.node'), isComposite(execution) ? say(execution.task ? 'run.node.steps' : 'run.node.items')
+            : el('a', { href: nodeTimeline(execution.node_name, started, ended), title: say('runs.onNode.then', plain(execution.node_name)) }, bdi(execution.node_name))),
         execution.worker ? fact(say('run.worker'), bdi(execution.worker)) : null,
         fact(say('run.attemptFact'), number(execution.attempt)),
         execution.first_node ? fact(say('run.firstNode'), bdi(execution.first_node)) : null,
         execution.wave ? fact(say('run.wave'), number(execution.wave)) : null,
-        fact(say('run.trigger'), trigger),
+        fact(say('run.trigger'), execution.item === undefined ? trigger : say('items.item', String(execution.item))),
         execution.task ? fact(say('tasks.task'), el('a', { href: tasksPage(execution.job_name, { task: execution.task }) }, bdi(execution.task, { class: 'mono' }))) : null,
         execution.chain_run ? fact(say('chain.run'), el('a', { href: pipelinePage({ run: execution.chain_run, step: execution.job_name }) }, say('chain.run.show'))) : null,
         execution.started_by ? fact(say('run.startedBy'), bdi(execution.started_by)) : null,

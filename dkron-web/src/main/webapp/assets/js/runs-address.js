@@ -18,7 +18,7 @@ const DEFAULTS = { view: 'list', range: '24h', state: '', q: '', job: '', owner:
  * @typedef {{from: number|null, to: number|null}} Period null for no limit
  * @typedef {{id: string, job_name: string, node_name: string, state: string, trigger: string, attempt: number, started_at: string,
  *     finished_at: string, started_by?: string, reason?: string, group: string, at?: string, scheduled_at?: string, backfill?: string,
- *     not_before?: string, chain_run?: string, task?: string, details?: Record<string, string>}} Run
+ *     not_before?: string, chain_run?: string, task?: string, item?: number, details?: Record<string, string>}} Run
  */
 
 /**

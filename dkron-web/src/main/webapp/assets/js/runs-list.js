@@ -4,7 +4,7 @@ import { jobPage, runPage, tasksPage } from './address.js';
 import { causeNode } from './cause.js';
 import { bdi, el, instantNode, setNodes, timeNode } from './dom.js';
 import { table } from './panels.js';
-import { endedLate } from './patch.js';
+import { endedLate, isComposite } from './patch.js';
 import { nodeTimeline } from './runs-address.js';
 import { foldWideRuns, ownInstant } from './runs-rows.js';
 import { resumeLink } from './situation.js';
@@ -91,13 +91,14 @@ function startedCells(run) {
         chip(run.state),
         [el('a', { class: 'job-name', href: runPage(run.job_name, run.id) }, bdi(run.job_name)),
             run.task ? el('a', { class: 'task-key mono', href: tasksPage(run.job_name, { task: run.task }), title: say('tasks.show', run.task) }, bdi(run.task)) : null,
+            run.item === undefined ? null : note(say('items.item', String(run.item))),
             run.state === 'failed' || run.state === 'lost' ? causeNode(run.job_name, run.id, run) : null,
             retry === null ? null : note(say('runs.retry'), ' ', timeNode(retry)),
             endedLate(run) ? note(say('runs.late')) : null,
             run.resumable && run.chain_run ? resumeLink(run.chain_run, run.job_name) : null],
         [timeNode(start), worksFor(run)],
         end === null ? el('span', run.state === 'running' ? { 'data-since': start } : {}) : span(end - start),
-        el('a', { href: nodeTimeline(run.node_name, start, end), title: say('runs.onNode.then', plain(run.node_name)) }, bdi(run.node_name)),
+        isComposite(run) ? bdi(run.node_name) : el('a', { href: nodeTimeline(run.node_name, start, end), title: say('runs.onNode.then', plain(run.node_name)) }, bdi(run.node_name)),
         triggerOf(run),
     ];
 }

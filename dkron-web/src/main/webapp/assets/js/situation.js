@@ -62,7 +62,7 @@ export function reasonLinks(job, reason) {
         queue: pool ? `/ui/queue?pool=${part(pool)}` : reason.queue_id && `/ui/queue?job=${part(job)}`,
         calendar: calendar && `/ui/calendars?name=${part(calendar)}`,
         backfill: backfill && `${jobPage(job)}?backfill=${part(backfill)}`,
-        tasks: reason.code?.startsWith('tasks-') && tasksPage(job),
+        tasks: reason.code?.startsWith('tasks-') && !chainRun && tasksPage(job), // items have a chain run
     };
     return [...resumeLinks(job, [reason]),
         ...Object.entries(targets).flatMap(([name, href]) => (href ? smallLink(href, say(`situation.show.${name}`)) : [])),

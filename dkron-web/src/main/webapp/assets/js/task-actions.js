@@ -3,6 +3,7 @@
 import { about, doing } from './actions.js';
 import { jobApi } from './address.js';
 import { get, request } from './api.js';
+import { takesTasks } from './chain-model.js';
 import { needsLeader, setRefusal } from './cluster.js';
 import { confirmAction } from './dialog.js';
 import { bdi, el, setText } from './dom.js';
@@ -155,7 +156,7 @@ export class TaskActions {
     }
 
     forAdding() {
-        return this.#button('add task', say('tasks.add'), () => this.#openForm(), this.#job.tasks ? '' : say('tasks.noField'));
+        return this.#button('add task', say('tasks.add'), () => this.#openForm(), takesTasks(this.#job) ? '' : say('tasks.noField'));
     }
 
     #openForm() {
