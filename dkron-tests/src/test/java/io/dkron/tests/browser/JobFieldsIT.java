@@ -12,6 +12,7 @@ import io.dkron.tests.support.SharedServer;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
@@ -131,7 +132,22 @@ class JobFieldsIT {
                                 box("join_newest", "Join the newest runs", "yes"))),
                 new Case(
                         "{'schedule':'@yearly'}",
-                        List.of(keys("tasks", "Tasks at once: 5Open tasks at most: 1000000", "5"))),
+                        List.of(keys(
+                                "tasks",
+                                "Tasks at once: 5Open tasks at most: 1000000Remember keys for: 720h",
+                                "5",
+                                "",
+                                "",
+                                "30d"))),
+                new Case(
+                        "{'needs':[{'job':'each-first','on':'failure'}],'metadata':{'dkron_pipeline':'each'},'executor':'shell','executor_config':{'command':'true'}}",
+                        List.of(
+                                keys("for_each", "Parent: each-firstKey: files", "each-first", "files"),
+                                box("workspace", "Workspace", "yes"),
+                                box("on_failure", "After any failure", "yes"))),
+                new Case(
+                        "{'schedule':'@yearly','executor':'pipeline','metadata':{'dkron_pipeline':'each-field'},'overlap':'queue'}",
+                        List.of(box("after_previous", "After the previous day", "yes"))),
                 new Case(
                         "{'parent_job':'each-first','executor':'other','params':{'mode':{'default':'a'}}}",
                         List.of(
@@ -307,10 +323,10 @@ class JobFieldsIT {
         return new Row(field, at -> addRow(at, cells), shown, JobFieldsIT::removeRow);
     }
 
-    private static Row keys(String field, String shown, String first) {
+    private static Row keys(String field, String shown, String... values) {
         return new Row(
                 field,
-                at -> enter(input(at, 0), first),
+                at -> IntStream.range(0, values.length).forEach(i -> enter(input(at, i), values[i])),
                 shown,
                 at -> at.locator("> button").press("Enter"));
     }
