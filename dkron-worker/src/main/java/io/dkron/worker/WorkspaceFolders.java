@@ -36,6 +36,10 @@ import java.util.stream.Stream;
 final class WorkspaceFolders implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(DkronWorker.class.getName());
     private static final Pattern ID = Pattern.compile("[0-9a-f][0-9a-f-]{0,63}");
+
+    /** The ids that servers make. Only these expire, so that a folder such as {@code db} or {@code 2024} never does. */
+    private static final Pattern SERVER_ID = Pattern.compile("[0-9a-f]{12}-[0-9a-f]{16}(-1)?-[0-9a-f]{12}");
+
     private static final String DELETED = ".deleted-";
     private static final Duration RETENTION = Duration.ofDays(14);
     private static final long MIN_FREE_BYTES = 100 << 20;
@@ -62,7 +66,7 @@ final class WorkspaceFolders implements AutoCloseable {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the sweep logs its failures
     void start() {
-        cleaner.scheduleWithFixedDelay(this::sweep, 0, 1, TimeUnit.HOURS);
+        cleaner.scheduleWithFixedDelay(() -> sweep(Instant.now()), 0, 1, TimeUnit.HOURS);
     }
 
     /** Gives the run its folder, until {@link #release}. Otherwise returns how the run ends instead of beginning. */
@@ -70,6 +74,9 @@ final class WorkspaceFolders implements AutoCloseable {
         try {
             if (!ID.matcher(id).matches()) {
                 throw new IOException("its id is invalid");
+            }
+            if (!Files.isDirectory(directory)) { // the workspace may still exist
+                throw new IOException("the volume is not mounted at " + directory);
             }
             Path folder = directory.resolve(id);
             if (!isFolder(folder)) {
@@ -103,11 +110,13 @@ final class WorkspaceFolders implements AutoCloseable {
     }
 
     private void create(Path folder) throws IOException {
-        if (Files.getFileStore(directory).getUsableSpace() < MIN_FREE_BYTES) {
+        // Some file systems report no size.
+        if (directory.toFile().getUsableSpace() < MIN_FREE_BYTES
+                && directory.toFile().getTotalSpace() > 0) {
             throw new IOException(directory + " has less than " + (MIN_FREE_BYTES >> 20) + " MiB free");
         }
         try {
-            if (isPosix()) {
+            if (isUnix()) {
                 Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(PRIVATE));
             } else {
                 Files.createDirectory(folder);
@@ -119,8 +128,8 @@ final class WorkspaceFolders implements AutoCloseable {
         }
     }
 
-    private boolean isPosix() {
-        return directory.getFileSystem().supportedFileAttributeViews().contains("posix");
+    private boolean isUnix() {
+        return directory.getFileSystem().supportedFileAttributeViews().contains("unix");
     }
 
     private static void touch(Path folder) throws IOException {
@@ -137,23 +146,30 @@ final class WorkspaceFolders implements AutoCloseable {
     }
 
     /** Marks the folders in use, deletes the expired ones, and completes deletions that were cut short. */
-    void sweep() {
+    void sweep(Instant now) {
         inUse.forEach(folder -> attempt(folder, () -> touch(folder)));
-        attempt(directory, () -> children(directory).forEach(path -> attempt(path, () -> expire(path))));
+        attempt(directory, () -> children(directory).forEach(path -> attempt(path, () -> expire(path, now))));
     }
 
-    private void expire(Path path) throws IOException {
+    private void expire(Path path, Instant now) throws IOException {
         String name = path.getFileName().toString();
         if (name.startsWith(DELETED)
                 && ID.matcher(name.substring(DELETED.length())).matches()) {
             deleteTree(path);
-        } else if (ID.matcher(name).matches()
+        } else if (SERVER_ID.matcher(name).matches()
+                && !inUse.contains(path)
                 && isFolder(path)
-                && Files.getLastModifiedTime(path, NOFOLLOW_LINKS)
-                        .toInstant()
-                        .isBefore(Instant.now().minus(RETENTION))) {
+                && hasExpired(path, now)) {
             delete(path);
         }
+    }
+
+    /** A run elsewhere may just have set the time back, as {@code rsync -a} and {@code tar} do. That changes {@code ctime}. */
+    private boolean hasExpired(Path folder, Instant now) throws IOException {
+        FileTime used = Files.getLastModifiedTime(folder, NOFOLLOW_LINKS);
+        FileTime changed = isUnix() ? (FileTime) Files.getAttribute(folder, "unix:ctime", NOFOLLOW_LINKS) : used;
+        return used.toInstant().isBefore(now.minus(RETENTION))
+                && changed.toInstant().isBefore(now.minus(Duration.ofHours(2)));
     }
 
     /** Renames it first, so that a half-deleted folder never passes for a whole one. */
@@ -163,7 +179,7 @@ final class WorkspaceFolders implements AutoCloseable {
 
     private void deleteTree(Path path) throws IOException {
         if (isFolder(path)) {
-            if (isPosix() && !(Files.isWritable(path) && Files.isReadable(path) && Files.isExecutable(path))) {
+            if (isUnix() && !(Files.isWritable(path) && Files.isReadable(path) && Files.isExecutable(path))) {
                 Files.setPosixFilePermissions(path, PRIVATE);
             }
             for (Path child : children(path)) {

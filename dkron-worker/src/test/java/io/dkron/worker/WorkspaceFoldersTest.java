@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class WorkspaceFoldersTest {
+    private static final String ID = "0123456789ab-0123456789abcdef-0123456789a";
+
     @TempDir
     Path volume;
 
@@ -45,19 +47,21 @@ class WorkspaceFoldersTest {
     @Test
     void aSweepDeletesOnlyExpiredAndHalfDeletedWorkspaces() throws IOException {
         Path kept = Files.writeString(elsewhere.resolve("kept"), "data");
-        Path inner = Files.createDirectories(volume.resolve("a1/inner"));
+        Path inner = Files.createDirectories(volume.resolve(ID + "1/inner"));
         Files.createSymbolicLink(inner.resolve("link"), elsewhere);
         Files.setPosixFilePermissions(inner, PosixFilePermissions.fromString("r-x------"));
-        unusedFor(15, "a1");
-        unusedFor(13, "a2");
-        unusedFor(15, "other");
+        unusedFor(15, ID + "1");
+        unusedFor(13, ID + "2");
+        unusedFor(15, "2024");
         unusedFor(0, ".deleted-a3");
-        folders.acquire(run, "a4", true);
-        unusedFor(15, "a4");
+        folders.acquire(run, ID + "4", true);
+        unusedFor(15, ID + "4");
 
-        folders.sweep();
+        folders.sweep(Instant.now());
+        assertThat(inner).as("its time was set back only just").exists();
+        folders.sweep(Instant.now().plus(Duration.ofHours(3)));
 
-        assertThat(volume.toFile().list()).containsExactlyInAnyOrder("a2", "other", "a4");
+        assertThat(volume.toFile().list()).containsExactlyInAnyOrder(ID + "2", "2024", ID + "4");
         assertThat(kept).hasContent("data");
     }
 
