@@ -91,7 +91,7 @@ final class WorkspaceManager {
                     "workspace-dir " + folders.directory() + " did not respond within " + GoDuration.format(limit));
             Future<?> timer = timers.schedule(() -> outcome.complete(late), limit.toMillis(), TimeUnit.MILLISECONDS);
             threads.execute(work);
-            outcome.thenRun(() -> {
+            var _ = outcome.thenRun(() -> {
                 timer.cancel(false);
                 threads.remove(work);
             });
