@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
@@ -192,7 +193,9 @@ class PipelineFilesIT {
         for (String tile : List.of("north", "south", "east")) {
             assertThat(folder.resolve(tile + ".png")).hasContent("converted");
         }
-        assertThat(Api.parse(Files.readString(folder.resolve("index.json"))).findValuesAsText("file"))
+        assertThat(new ObjectMapper()
+                        .readTree(folder.resolve("index.json").toFile())
+                        .findValuesAsText("file"))
                 .containsExactly("north.png", "south.png", "east.png");
         assertThat(apply("for-each.yaml").lines()).allMatch(line -> line.endsWith(" unchanged"));
     }
