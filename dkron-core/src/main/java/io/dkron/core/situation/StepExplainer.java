@@ -13,7 +13,6 @@ import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
-import io.dkron.core.execution.RunClass;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobName;
@@ -79,7 +78,7 @@ final class StepExplainer {
     private static boolean showsTasks(Job job) {
         return job.definition().isHead()
                 && job.definition().takesTasks()
-                && RunClass.TASK.countsInTotals(job.definition());
+                && !job.definition().startsByItself();
     }
 
     /** What is going on above the job outside a chain run: a run that has yet to start, or one that gave way to another. */

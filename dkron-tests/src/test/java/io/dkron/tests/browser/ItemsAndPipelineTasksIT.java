@@ -39,6 +39,7 @@ class ItemsAndPipelineTasksIT {
     @AfterEach
     void delete() {
         visitor.close();
+        api.delete("/v1/jobs/tiles/tasks/order-17"); // a job with a failed task cannot be deleted
         made.reversed().forEach(name -> api.delete("/v1/jobs/" + name));
     }
 
@@ -96,7 +97,7 @@ class ItemsAndPipelineTasksIT {
     @Test
     void oneCellCountsTheItemsAndOpensToThem() throws IOException {
         savePipeline("{}");
-        api.post("/v1/jobs/tiles/run");
+        dkron("job", "run", "tiles", "--no-wait");
         awaitItems("success", "failed", "running");
         Locator cell = visitor.at(".chain-grid tr:has(th:has-text('tiles-convert')) .state-square");
         visitor.open("/ui/pipelines?job=tiles&step=tiles-find");
