@@ -64,6 +64,7 @@ nav:
           - Build a pipeline: docs/pipelines.md
           - Pipeline files: docs/pipeline-files.md
           - Branches and deadlines: docs/branches.md
+          - A step for each item: docs/items.md
           - Join independent schedules: docs/joins.md
           - Fix a failed day: docs/repairs.md
           - Backfills: docs/backfills.md

@@ -279,13 +279,12 @@ final class ActiveRun implements JobRun {
 
     @Override
     public Optional<String> taskKey() {
-        // Unless its pipeline runs for a task, an item is its own task, with a # that no caller's key has.
-        return grant.object("task").string("key").filter(key -> !key.contains("#"));
+        return grant.object("task").string("key");
     }
 
     @Override
     public String payloadJson() {
-        return taskKey().flatMap(key -> grant.object("task").string("payload")).orElse("null");
+        return grant.object("task").string("payload").orElse("null");
     }
 
     @Override

@@ -120,7 +120,7 @@ class PipelinesTest {
     void anItemIsNeverTakenForThePayloadOfATask() {
         start();
 
-        JsonMap end = run("tiles-convert", "{'task':{'key':'17#0','payload':'{}'},'item':{'index':0,'value':'{}'}}");
+        JsonMap end = run("tiles-convert", "{'item':{'index':0,'value':'{}'}}");
 
         assertThat(end.string("error").orElseThrow()).contains("needs a payload");
     }

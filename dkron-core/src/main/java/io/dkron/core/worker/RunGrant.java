@@ -65,6 +65,7 @@ public record RunGrant(
         execution
                 .input()
                 .servedTask()
+                .filter(task -> !task.isItem())
                 .ifPresent(task -> grant.put(
                         "task",
                         JsonObjects.of(

@@ -14,6 +14,7 @@ import io.dkron.core.job.Concurrency;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.job.Overlap;
 import io.dkron.core.job.WorkerTarget;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +68,24 @@ class DeploymentsTest {
                 .isEmpty();
         fresh.register("1", "{'name':'only'}");
         assertThat(bench.store.get(key)).isPresent();
+    }
+
+    @Test
+    void aNewPipelineStartsNothingUntilAllItsStepsAreStored() {
+        bench.settings = Bench.batching(bench.settings, 1);
+        bench.restart(MissedFirings.Reason.DOWN);
+        bench.holdCommits = true;
+        old.send(Kind.REGISTER, """
+        {'version':'1','jobs':[{'name':'p','pipeline':'p','tasks':{}},
+         {'name':'p-a','pipeline':'p','parent_job':'shop-p'},{'name':'p-b','pipeline':'p','parent_job':'shop-p-a'}]}""");
+        List<String> seen = new ArrayList<>();
+        while (!bench.held.isEmpty()) {
+            bench.commit(bench.held.removeFirst());
+            bench.find("shop-p")
+                    .ifPresent(head -> seen.add((head.definition().disabled() ? "disabled" : "enabled")
+                            + (bench.find("shop-p-b").isPresent() ? ", whole" : ", in part")));
+        }
+        assertThat(seen.stream().distinct()).containsExactly("disabled, in part", "disabled, whole", "enabled, whole");
     }
 
     @Test

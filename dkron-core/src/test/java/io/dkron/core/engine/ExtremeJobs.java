@@ -85,6 +85,9 @@ final class ExtremeJobs {
     /** A job with these fields, and ordinary values in the others. */
     static Map<String, Object> only(Map<String, Object> given) {
         Map<String, Object> job = new LinkedHashMap<>(PLAIN);
+        if (given.containsKey("for_each")) {
+            job.put("parent_job", "extract");
+        }
         job.putAll(given);
         return job;
     }

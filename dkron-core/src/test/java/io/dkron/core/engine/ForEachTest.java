@@ -195,6 +195,14 @@ class ForEachTest {
     }
 
     @Test
+    void aStepWhoseItemsTakeLongHasStartedInTime() {
+        start("['a']", "'expect':{'start_within':'1m'}");
+        bench.pass(Duration.ofMinutes(5));
+        bench.passInSeconds(2);
+        assertThat(bench.job("tiles-convert").state().watch().alerts()).isEmpty();
+    }
+
+    @Test
     void callersCannotAddTasksToIt() {
         start("[]", "'tasks':{'parallel':1}");
         assertThat(tiles.runs.queue.ask(request -> new Event.ChangeTasks(

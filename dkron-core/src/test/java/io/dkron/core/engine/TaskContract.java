@@ -4,16 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.ResultValues;
+import io.dkron.core.execution.RunOrder;
+import io.dkron.core.execution.RunReport;
+import io.dkron.core.execution.RunVariables;
+import io.dkron.core.job.ForEach;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.TaskPolicy;
+import io.dkron.core.json.Json;
 import io.dkron.core.store.Store;
 import io.dkron.core.task.TaskPayload;
 import io.dkron.core.task.TaskRequest;
 import io.dkron.core.task.TaskSpec;
 import io.dkron.core.task.TaskState;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -73,5 +85,61 @@ public final class TaskContract extends TaskFixture {
 
         assertThat(payloads).hasSize(8).allMatch(payload::equals);
         assertThat(totals().count(TaskState.FAILED)).isEqualTo(6);
+    }
+
+    /** A thousand items, with a list and results near the limits of the smallest store, a change of leader, and a resume. */
+    public void aThousandItemsFitIntoItsBatches() {
+        bench.save(Bench.manual("find"));
+        bench.save(ChainBench.needing("each", "find")
+                .set(JobFields.FOR_EACH, Optional.of(new ForEach(new JobName("find"), "list")))
+                .set(JobFields.TASKS, Optional.of(new TaskPolicy(50, "", 1, ""))));
+        bench.save(ChainBench.needing("sum", "each"));
+        List<String> items = IntStream.range(0, 1_000)
+                .mapToObj(i -> "a/long/name/of/item-%03d".formatted(i))
+                .toList();
+        bench.run("find");
+        RunOrder find = bench.orders.removeFirst();
+        bench.step(new Event.Reported(
+                bench.now,
+                "node1",
+                List.of(bench.report(find, ExecutionState.SUCCESS)
+                        .with(ResultValues.of(
+                                Map.of("list", new String(Json.write(items), StandardCharsets.UTF_8)))))));
+        bench.restart(Reason.DOWN);
+
+        assertThat(finishItems("7")).isEqualTo(items);
+        ChainRunRepository chains = new ChainRunRepository(bench.store, bench.layout.keys());
+        bench.step(new Event.ResumeChainRun(
+                bench.now,
+                bench.request(),
+                chains.records(chains.list("", 1).findFirst().orElseThrow())));
+        assertThat(finishItems("none"))
+                .isEqualTo(items.stream().filter(item -> item.endsWith("7")).toList());
+
+        assertThat(Json.read(bench.orders
+                        .getFirst()
+                        .variables()
+                        .upstream()
+                        .get("each")
+                        .get("items")))
+                .isEqualTo(Collections.nCopies(1_000, Map.of("size", "1234567890")));
+        assertThat(StoredKinds.ITEMS.entries(bench.store, bench.layout.keys())).isExhausted();
+    }
+
+    /** Returns the items in the order of their starts. @param failing what those end with that fail */
+    private List<String> finishItems(String failing) {
+        List<String> ran = new ArrayList<>();
+        while (bench.orders.stream().anyMatch(order -> order.job().value().equals("each"))) {
+            List<RunReport> reports = new ArrayList<>();
+            for (RunOrder order : bench.orders) {
+                String item = order.variables().run().get(RunVariables.ITEM);
+                ran.add(item);
+                reports.add(bench.report(order, item.endsWith(failing) ? ExecutionState.FAILED : ExecutionState.SUCCESS)
+                        .with(ResultValues.of(Map.of("size", "1234567890"))));
+            }
+            bench.orders.clear();
+            bench.step(new Event.Reported(bench.now, "node1", reports));
+        }
+        return ran;
     }
 }

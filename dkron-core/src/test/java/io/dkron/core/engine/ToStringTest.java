@@ -63,6 +63,8 @@ class ToStringTest {
              SuspensionHolds.scope NotRepeatable.execution StepReason.note
             StartBackfill.continues Deployment.taskMethods ShownFailures.origin DayRecord.start DayRecord.undone DayRecord.others
             TaskResult.execution TaskRequestLog.digests TaskRequestLog.signatures
+            TaskResult.chainRun ItemSummary.source Workspace.place ChainStep.workspace PreviousDayDone.queueId Register.volume
+            Offered.deleteWorkspaces
             """.split("\\s+"));
 
     private static final JobDefinition JOB = Bench.manual("a")

@@ -21,8 +21,10 @@ class WaitTableTest {
     private static final Duration AFTER_GRACE = Duration.ofMinutes(3);
     private static final Duration AFTER_QUEUE_TIMEOUT = Duration.ofMinutes(15);
 
+    /** Only the head of a pipeline can wait for its previous day; see {@link PreviousDayTest}. */
     static Stream<Arguments> cells() {
         return EnumSet.range(WaitReason.SUSPENSION, WaitReason.WORKERS_UNKNOWN).stream()
+                .filter(reason -> reason != WaitReason.PREVIOUS_DAY)
                 .flatMap(reason -> Stream.of(RunKind.values()).map(kind -> Arguments.of(kind, reason)));
     }
 

@@ -169,6 +169,23 @@ class JobFieldsTest {
         } else if (field == JobFields.WHEN) {
             body.put("parent_job", "b");
             body.put("params", JobFields.PARAMS.exampleJson());
+        } else if (field == JobFields.FOR_EACH) {
+            body.put("parent_job", "extract");
+        } else if (field == JobFields.WORKSPACE || field == JobFields.ON_FAILURE) {
+            body.putAll(Map.of(
+                    "name",
+                    "a-b",
+                    "executor",
+                    "shell",
+                    "tags",
+                    Map.of("role", "db:1"),
+                    "metadata",
+                    Map.of(PipelineHead.KEY, "a"),
+                    "needs",
+                    List.of(Map.of("job", "a-c", "on", "failure"))));
+        } else if (field == JobFields.AFTER_PREVIOUS) {
+            body.putAll(Map.of(
+                    "executor", PipelineHead.EXECUTOR, "metadata", Map.of(PipelineHead.KEY, "a"), "overlap", "queue"));
         }
         body.put(field.jsonName(), field.exampleJson());
         JobJson.Parsed parsed = JobJson.parse(Json.write(body), V4);

@@ -88,6 +88,11 @@ public abstract class StoreContract {
     }
 
     @Test
+    void aThousandItemsFitIntoItsBatches() {
+        new TaskContract(store()).aThousandItemsFitIntoItsBatches();
+    }
+
+    @Test
     void anEmptyValueIsAValue() {
         committed(new Batch().put("jobs/a", new byte[0]));
         assertThat(store().get("jobs/a").orElseThrow().value()).isEmpty();

@@ -6,6 +6,7 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Event.Handover;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.notice.NotificationPolicy;
+import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -77,7 +78,8 @@ public final class Delivery {
     public void start(JobEntry entry, Execution execution, Instant now) {
         notifications.started(entry, execution, now);
         jobs.lookAgain(entry);
-        if (CompositeRun.is(execution)) {
+        if (CompositeRun.is(execution)) { // no node will take it
+            new RunWatch(jobs, writes).started(entry, execution, now);
             return;
         }
         if (WorkerClaim.isForWorker(execution)) {

@@ -17,6 +17,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.json.Json;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -135,10 +137,30 @@ public final class JobDeclarer {
             Instant now) {
         SortedMap<JobName, JobDefinition> last = appliedTo(app);
         List<String> problems = new ArrayList<>();
-        for (JobDefinition declared : declarations) {
-            declare(declared, last, dueSince, caller, recorder, now)
-                    .ifPresent(why -> problems.add("job " + declared.name() + ": " + why));
+        List<JobDefinition> refused = new ArrayList<>();
+        Consumer<JobDefinition> declare = job -> {
+            declare(job, last, dueSince, caller, recorder, now).ifPresent(why -> {
+                problems.add("job " + job.name() + ": " + why);
+                refused.add(job);
+            });
             writes.endStep();
+        };
+        // A head gets its definition only once all its steps are stored, or a day or task could succeed without some of
+        // them.
+        for (JobDefinition job : declarations) {
+            if (!job.isHead()) {
+                declare.accept(job);
+            } else if (owned(job).filter(JobDefinition::isHead).isEmpty()) {
+                declare.accept(job.with().disabled(true).build());
+            }
+        }
+        for (JobDefinition job : declarations) {
+            if (job.isHead()
+                    && refused.stream()
+                            .noneMatch(other ->
+                                    other.name().equals(job.name()) || PipelineHead.isStepOf(other, job.name()))) {
+                declare.accept(job);
+            }
         }
         return problems;
     }
