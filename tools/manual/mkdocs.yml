@@ -63,6 +63,7 @@ nav:
       - Starting and ordering runs:
           - Build a pipeline: docs/pipelines.md
           - Pipeline files: docs/pipeline-files.md
+          - Pass files between steps: docs/workspaces.md
           - Branches and deadlines: docs/branches.md
           - A step for each item: docs/items.md
           - Join independent schedules: docs/joins.md

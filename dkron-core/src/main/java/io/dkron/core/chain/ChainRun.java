@@ -15,8 +15,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 
 /**
  * A run of a job and of all that follows from it. Each job's part is a {@link ChainStep}, in a record of its own.
@@ -161,17 +159,6 @@ public record ChainRun(
 
     public boolean isForTask() {
         return origin.task().isPresent();
-    }
-
-    /**
-     * Leaves out the chain runs of tasks before it counts, so that these never push out a day.
-     *
-     * @param all the open ones first, and then the newest
-     */
-    public static Stream<ChainRun> ofDays(Stream<ChainRun> all, int maxEnded) {
-        AtomicInteger left = new AtomicInteger(maxEnded);
-        return all.filter(run -> !run.isForTask())
-                .takeWhile(run -> run.finishedAt().isEmpty() || left.getAndDecrement() > 0);
     }
 
     public Optional<String> backfill() {

@@ -6,6 +6,7 @@ import io.dkron.core.job.JobName;
 import java.util.HexFormat;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The ids of chain runs, and the names of their records. An id begins with a hash of its root's uid and goes on with the
@@ -13,6 +14,7 @@ import java.util.regex.Pattern;
  */
 public final class ChainRunIds {
     private static final int ROOT_LENGTH = 12;
+    private static final String TASKS = "/tasks";
     private static final Pattern FORM = Pattern.compile("[0-9a-f]{12}-[0-9a-f]{16}(-1)?");
 
     private ChainRunIds() {}
@@ -27,7 +29,17 @@ public final class ChainRunIds {
         return of(rootUid, group) + "-1";
     }
 
-    /** What the ids of this root's chain runs begin with. */
+    /** The id of the chain run of a pipeline's task. It has a prefix of its own, so that readers of days never pass those of tasks. */
+    public static String ofTask(String headUid, long group) {
+        return of(headUid + TASKS, group);
+    }
+
+    /** The {@link #prefixOf} this root, and the prefix of the chain runs of its tasks. */
+    public static Stream<String> allPrefixesOf(String rootUid) {
+        return Stream.of(prefixOf(rootUid), prefixOf(rootUid + TASKS));
+    }
+
+    /** What the ids of this root's chain runs begin with, except those of tasks. */
     public static String prefixOf(String rootUid) {
         return hash(rootUid).substring(0, ROOT_LENGTH) + "-";
     }

@@ -1,5 +1,6 @@
 package io.dkron.core.cluster;
 
+import io.dkron.core.execution.Workspace;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.util.Collections;
@@ -128,6 +129,11 @@ public record Member(
 
     public Optional<String> workspaceVolume() {
         return Optional.ofNullable(tags.get(WORKSPACE_VOLUME_TAG));
+    }
+
+    /** Where it keeps workspaces: on its shared volume, or else on the node itself. */
+    public String workspacePlace() {
+        return workspaceVolume().map(Workspace::onVolume).orElse(Workspace.onNode(name()));
     }
 
     /** Whether it has {@code container-socket}. */

@@ -117,6 +117,22 @@ public sealed interface Event {
     /** The day before that of this queued run is done. The engine reads no verdicts, so the leader's server looks (protocol P59). */
     record PreviousDayDone(Instant now, String queueId) implements Event {}
 
+    /**
+     * All pipelines whose queued runs wait for a day that only a person can get done (protocol P59).
+     *
+     * @param causes for each head, the text of its alert
+     */
+    record PreviousDaysStuck(Instant now, Map<JobName, String> causes) implements Event {
+        public PreviousDaysStuck {
+            causes = Map.copyOf(causes);
+        }
+
+        @Override
+        public String toString() {
+            return "PreviousDaysStuck" + causes.keySet();
+        }
+    }
+
     /** The records of changes with these keys are not kept any longer. */
     record Forget(Instant now, List<String> keys) implements Event {
         public Forget {

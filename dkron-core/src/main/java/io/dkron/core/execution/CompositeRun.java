@@ -28,7 +28,7 @@ public enum CompositeRun {
 
     /** The kind of this job's run with that input; empty if it is an ordinary one. */
     public static Optional<CompositeRun> of(JobDefinition job, RunInput input) {
-        if (input.task().isPresent()) {
+        if (input.runClass().retriesAsNewRun()) {
             return job.isHead() ? Optional.of(STEPS) : Optional.empty();
         }
         return job.isSet(JobFields.FOR_EACH) ? Optional.of(ITEMS) : Optional.empty();

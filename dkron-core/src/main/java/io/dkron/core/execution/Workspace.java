@@ -1,6 +1,5 @@
 package io.dkron.core.execution;
 
-import io.dkron.core.cluster.Member;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -8,7 +7,7 @@ import java.util.Optional;
  * The folder that the steps of a pipeline share in one chain run (protocol P58). Dkron copies no files, so all those steps run where it is.
  *
  * @param id names the folder; it matches {@link #isValidId}
- * @param place where it is: see {@link #placeOf}
+ * @param place where it is: {@link #onNode} or {@link #onVolume}
  * @param isNew no finished work has left files in it, so it is created if it is missing. Otherwise a missing folder fails the run
  */
 public record Workspace(String id, String place, boolean isNew) {
@@ -18,9 +17,8 @@ public record Workspace(String id, String place, boolean isNew) {
     private static final String NODE = "node:";
     private static final String VOLUME = "volume:";
 
-    /** The node's shared volume, or else the node itself. */
-    public static String placeOf(Member node) {
-        return node.workspaceVolume().map(Workspace::onVolume).orElse(NODE + node.name());
+    public static String onNode(String node) {
+        return NODE + node;
     }
 
     public static String onVolume(String volume) {

@@ -342,6 +342,7 @@ final class OutcomeIndex {
             own.add(ChainRunIds.prefixOf(job.state().uid()));
         }
         executions(job).stream()
+                .filter(each -> each.input().servedTask().isEmpty())
                 .map(each -> each.input().chain())
                 .filter(ChainRunIds::isValid)
                 .forEach(id -> own.add(ChainRunIds.prefixIn(id)));
@@ -361,7 +362,6 @@ final class OutcomeIndex {
                 prefix,
                 any -> source.archive()
                         .chainRuns(prefix)
-                        .filter(chain -> !chain.isForTask())
                         .collect(Collectors.toMap(ChainRun::id, chain -> chain, (open, ended) -> open)));
     }
 

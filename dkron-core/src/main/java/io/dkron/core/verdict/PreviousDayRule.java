@@ -29,6 +29,13 @@ public record PreviousDayRule(VerdictReader verdicts) {
             return (day.unit().isDated() ? day.day() : day.at()).toString();
         }
 
+        /** The text of the alert of the days that wait for it; empty while it is under way. */
+        public Optional<String> stall() {
+            return repairCommand()
+                    .map(command -> "has days that cannot start: they wait for " + name()
+                            + ", which is not done. To go on: " + command);
+        }
+
         /** The command that gets it done; empty while it is under way. */
         public Optional<String> repairCommand() {
             if (undone.stream().anyMatch(step -> step.state().isUnderWay())) {

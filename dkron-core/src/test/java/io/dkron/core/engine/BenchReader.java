@@ -174,7 +174,7 @@ record BenchReader(
 
     @Override
     public Stream<ChainRun> chainRuns(String prefix) {
-        return ChainRun.ofDays(chains.list(prefix, Integer.MAX_VALUE), Integer.MAX_VALUE);
+        return chains.list(prefix, Integer.MAX_VALUE);
     }
 
     @Override

@@ -83,6 +83,7 @@ class EventCoverageTest {
                 new Event.Beat(now),
                 new Event.Forget(now, List.of()),
                 new Event.PreviousDayDone(now, "unknown"),
+                new Event.PreviousDaysStuck(now, Map.of()),
                 new Event.MaintainOutcomes(now, 1, Map.of(), List.of(), false),
                 new Event.Committed(now, 99, 1),
                 new Event.CommitLost(now, 99, "why"),

@@ -87,7 +87,7 @@ class ForEachTest {
     void aResumeRepeatsOnlyTheItemsThatFailedOfAThousand() {
         start(numbers(1_000), "'tasks':{'parallel':20}");
         assertThat(tiles.convert("7", "993")).hasSize(1_000);
-        assertThat(output()).startsWith("998 of 1000 items succeeded\nitem 7 7: exit status 1");
+        assertThat(output()).startsWith("998 of 1000 items succeeded\nitem 7: exit status 1");
         tiles.runs.restart();
 
         chains.resume();

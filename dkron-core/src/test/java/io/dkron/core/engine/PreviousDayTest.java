@@ -7,12 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.job.Alert;
+import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.queue.QueueSnapshot;
 import io.dkron.core.situation.SituationReason;
 import io.dkron.core.verdict.PreviousDayRule;
 import io.dkron.core.verdict.RepairPlan;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -117,6 +122,38 @@ class PreviousDayTest {
         release();
 
         assertThat(loaded()).containsExactly("03-02", "03-03", "03-04", "03-05");
+    }
+
+    private List<String> alerts() {
+        bench.pass(Duration.ofSeconds(30));
+        return bench.job("p").state().watch().open(Alert.Kind.WORK_STALLED).map(Alert::text).stream()
+                .toList();
+    }
+
+    private void reportStuck() {
+        Map<JobName, String> causes = new HashMap<>();
+        queued().forEach(item -> rule().awaitedBy(item.run(), item.job())
+                .flatMap(PreviousDayRule.Awaited::stall)
+                .ifPresent(text -> causes.put(item.job().name(), text)));
+        bench.step(new Event.PreviousDaysStuck(bench.now, causes));
+    }
+
+    @Test
+    void daysThatWaitForAPersonOpenAnAlertWhichOutlastsAFailover() {
+        pipeline.days.failing.add("p-load 03-02");
+        until(2);
+        reportStuck();
+        assertThat(alerts()).isEmpty();
+        until(4);
+        reportStuck();
+        assertThat(alerts()).singleElement().asString().endsWith(repairOf(2));
+
+        bench.restart(Reason.NO_LEADER);
+        assertThat(alerts()).singleElement().asString().endsWith(repairOf(2));
+
+        pipeline.commands(plan(2, 2)).forEach(Runnable::run);
+        reportStuck();
+        assertThat(alerts()).isEmpty();
     }
 
     @Test

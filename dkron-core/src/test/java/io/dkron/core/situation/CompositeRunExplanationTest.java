@@ -3,6 +3,7 @@ package io.dkron.core.situation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.engine.SituationBench;
@@ -144,6 +145,6 @@ class CompositeRunExplanationTest {
         ChainRun task = bench.newestChainRun().run();
 
         assertThat(bench.explain("p-load")).startsWith("not_reached:").endsWith("p-fetch failed.");
-        assertThat(ChainRun.ofDays(Stream.of(task, task, day, day), 1)).containsExactly(day);
+        assertThat(ChainRunIds.prefixIn(task.id())).isNotEqualTo(ChainRunIds.prefixIn(day.id()));
     }
 }

@@ -84,8 +84,8 @@ public record ChainRunCleanup(
         try {
             Optional<Job> root = layout.jobs(store)
                     .find(run.root())
-                    .filter(job -> run.id()
-                            .startsWith(ChainRunIds.prefixOf(job.value().state().uid())))
+                    .filter(job ->
+                            ChainRunIds.allPrefixesOf(job.value().state().uid()).anyMatch(run.id()::startsWith))
                     .map(job -> job.value());
             if (root.isEmpty()) {
                 return any -> false;

@@ -2,6 +2,7 @@ package io.dkron.server.leader;
 
 import io.dkron.core.engine.Event;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
 import io.dkron.core.queue.QueueSnapshot;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.store.StoreException;
@@ -13,7 +14,9 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,7 +26,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Tells the engine which queued runs with {@code after_previous} may start, since the engine reads no verdicts. Run it every
+ * Tells the engine which queued runs with {@code after_previous} may start, and which need a person, since the engine reads no verdicts. Run it every
  * {@link #INTERVAL}. It reads the store only while this server leads and such runs wait, and then on a worker thread. It remembers
  * nothing about them, so the next pass, or the next leader, repeats an event that was lost.
  */
@@ -44,6 +47,7 @@ public final class PreviousDayWatch implements Runnable {
     private final Consumer<Function<Instant, Event>> engine;
     private final AtomicBoolean busy = new AtomicBoolean();
     private volatile long restsUntil = System.nanoTime();
+    private volatile boolean reportedStuck;
 
     public PreviousDayWatch(Source source, Executor workers, Consumer<Function<Instant, Event>> engine) {
         this.source = source;
@@ -82,24 +86,24 @@ public final class PreviousDayWatch implements Runnable {
                         .flatMap(job -> run.awaitedInstant(job.definition()))
                         .isPresent())
                 .toList();
-        if (held.isEmpty()) {
+        if (held.isEmpty() && !reportedStuck) {
             return;
         }
         PreviousDayRule rule = new PreviousDayRule(source.verdicts().get());
+        Map<JobName, String> stuck = new HashMap<>();
         for (QueuedRun run : held) {
-            queue.jobOf(run)
-                    .filter(head -> mayStart(rule, run, head))
-                    .ifPresent(_ -> engine.accept(now -> new Event.PreviousDayDone(now, run.id())));
+            Job head = queue.jobOf(run).orElseThrow();
+            try {
+                rule.awaitedBy(run, head)
+                        .ifPresentOrElse(
+                                day -> day.stall().ifPresent(text -> stuck.putIfAbsent(head.name(), text)),
+                                () -> engine.accept(now -> new Event.PreviousDayDone(now, run.id())));
+            } catch (UnreadableException e) { // a damaged record of one pipeline must not hold the others
+                LOG.log(Level.WARNING, "previous day not checked job={0}: {1}", head.name(), e.getMessage());
+                stuck.put(head.name(), "has days that cannot start: a record of an earlier day cannot be read");
+            }
         }
-    }
-
-    /** A damaged record of one pipeline must not hold the others. */
-    private static boolean mayStart(PreviousDayRule rule, QueuedRun run, Job head) {
-        try {
-            return rule.awaitedBy(run, head).isEmpty();
-        } catch (UnreadableException e) {
-            LOG.log(Level.WARNING, "previous day not checked job={0}: {1}", head.name(), e.getMessage());
-            return false;
-        }
+        reportedStuck = !stuck.isEmpty();
+        engine.accept(now -> new Event.PreviousDaysStuck(now, stuck));
     }
 }

@@ -54,9 +54,9 @@ public final class ChainRunCache implements BatchListener {
         return slot.chain;
     }
 
-    /** Not cached, and without those of tasks. */
+    /** Not cached. */
     Stream<ChainRun> kept(String prefix) {
-        return ChainRun.ofDays(stored.list(prefix, Integer.MAX_VALUE), MAX_EXAMINED);
+        return stored.list(prefix, MAX_EXAMINED);
     }
 
     ChainRunSteps withSteps(ChainRun run) {

@@ -165,7 +165,7 @@ class ChainRunCleanupTest {
     /** Stores an old chain run that failed, and its task, which names the chain run of the group {@code named}. */
     private String ofTask(long group, String key, TaskState state, long named) {
         TaskResult last =
-                new TaskResult("", Termination.NONE, "", new TreeMap<>(), false, ChainRunIds.of("new", named));
+                new TaskResult("", Termination.NONE, "", new TreeMap<>(), false, ChainRunIds.ofTask("new", named));
         Task task = Task.scheduled(key, new Task.Work(group, NOW, "", 0), 0)
                 .become(state, NOW, Task.Attempts.NONE.started().ended(Optional.of(last)));
         store.commit(new Batch()
@@ -183,7 +183,7 @@ class ChainRunCleanupTest {
                 Optional.empty(),
                 Optional.of(new TaskInput(key, group, 1, "")));
         return put(new ChainRun(
-                ChainRunIds.of("new", group),
+                ChainRunIds.ofTask("new", group),
                 new JobName("a"),
                 origin,
                 Instant.EPOCH,

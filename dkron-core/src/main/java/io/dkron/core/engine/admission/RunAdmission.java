@@ -204,6 +204,14 @@ public final class RunAdmission {
         return pending.any(job) || queue.of(job).isPresent();
     }
 
+    /** Whether a queued run of the job waits for the day before it. */
+    public boolean awaitsPreviousDay(JobEntry entry) {
+        return entry.definition().isSet(JobFields.AFTER_PREVIOUS)
+                && queue.of(entry.name()).stream()
+                        .flatMap(waiting -> waiting.all().stream())
+                        .anyMatch(run -> run.awaitedInstant(entry.definition()).isPresent());
+    }
+
     public Set<JobName> jobsWithWaitingRuns() {
         Set<JobName> names = new HashSet<>(pending.jobs());
         queue.jobs().forEach(waiting -> names.add(waiting.entry().name()));

@@ -168,7 +168,6 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
     public Stream<ChainRun> beingRepaired(String rootUid) {
         return chains.ofRoot(rootUid).stream()
                 .filter(chain -> chain.run().resumes() > 0
-                        && !chain.run().isForTask()
                         && chain.run().finishedAt().isEmpty()
                         && !chain.run().resetting()
                         && chain.steps().stream()
@@ -233,7 +232,7 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
             return input;
         }
         OpenChainRun chain =
-                open(ChainRunIds.of(group.uid(), group.group()), head, group.execution(ANY_NODE), group.at());
+                open(ChainRunIds.ofTask(group.uid(), group.group()), head, group.execution(ANY_NODE), group.at());
         chains.record(
                 chain,
                 chain.step(head.name())

@@ -18,7 +18,6 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.PipelineHead;
-import io.dkron.core.verdict.ChangedDay;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -56,17 +55,17 @@ public final class TaskChainRuns {
         if (read.steps().size() < read.run().steps()) {
             return Optional.of("some records of its chain run were deleted");
         } else if (read.steps().stream().anyMatch(step -> jobs.find(step).isEmpty())) {
-            return Optional.of(ChangedDay.Cause.STEP_GONE.description());
+            return Optional.of("a step that it had was renamed or removed");
         } else if (undone.isEmpty()) {
             return Optional.of("none of its steps is undone");
         } else if (undone.stream().anyMatch(step -> step.reason().code().equals(StepReason.WORKSPACE_GONE))) {
-            return Optional.of(ChangedDay.Cause.WORKSPACE_GONE.description());
+            return Optional.of("its workspace no longer exists");
         }
         OpenChainRun chain = new OpenChainRun(read.run());
         read.steps().forEach(chain::put);
         Set<JobName> again = toRunAgain(read);
         return undone.stream().anyMatch(step -> isLeftOut(chain, jobs.find(step).orElseThrow(), again))
-                ? Optional.of(ChangedDay.Cause.LEFT_OUT.description())
+                ? Optional.of("today's conditions would leave out an undone step")
                 : Optional.empty();
     }
 

@@ -153,6 +153,7 @@ final class Leadership {
             }
             case Event.AgentAhead ahead -> agentAhead(ahead);
             case Event.PreviousDayDone done -> parts.admission.previousDayDone(done.queueId());
+            case Event.PreviousDaysStuck stuck -> parts.stalls.previousDaysStuck(stuck.causes());
             case Event.Forget forget -> forget(forget.keys());
             case Event.MaintainOutcomes maintain -> parts.outcomeMaintenance.add(maintain);
             case Event.Beat _ -> parts.commits.beat();

@@ -407,7 +407,7 @@ public final class Placement {
                 .filter(m -> from.input()
                         .context()
                         .workspace()
-                        .map(own -> own.place().equals(Workspace.placeOf(m)))
+                        .map(own -> own.place().equals(m.workspacePlace()))
                         .orElse(true))
                 .toList();
         List<Member> unused =
@@ -487,7 +487,7 @@ public final class Placement {
         return WorkerTarget.of(entry.definition())
                 .map(workers::workspacePlaces)
                 .orElseGet(() -> Stream.concat(preferred.stream(), available(entry.definition()).stream())
-                        .map(Workspace::placeOf)
+                        .map(Member::workspacePlace)
                         .distinct()
                         .toList());
     }
@@ -498,14 +498,14 @@ public final class Placement {
                 .map(workers::workspacePlaces)
                 .orElseGet(() -> matching(job).stream()
                         .filter(member -> member.status() != MemberStatus.LEFT)
-                        .map(Workspace::placeOf)
+                        .map(Member::workspacePlace)
                         .toList());
         return places.isEmpty() ? job.runsOnNodes() || Workspace.nodeOf(place).isEmpty() : places.contains(place);
     }
 
     /** An available node that has the workspaces of this place; one of the preferred ones if possible. */
     public Optional<Member> chooseAt(JobEntry entry, String place, List<Member> preferred) {
-        Predicate<Member> isThere = member -> Workspace.placeOf(member).equals(place);
+        Predicate<Member> isThere = member -> member.workspacePlace().equals(place);
         return preferred.stream()
                 .filter(isThere)
                 .findFirst()

@@ -102,7 +102,7 @@ record WorkspacePlacer(LeaderContext context, Jobs jobs, Members members, Placem
         return Workspace.nodeOf(place)
                 .map(node -> members.find(node)
                         .map(member -> member.status() != MemberStatus.LEFT
-                                && Workspace.placeOf(member).equals(place))
+                                && member.workspacePlace().equals(place))
                         .orElse(now.isBefore(context.membersKnownAt())))
                 .orElse(true);
     }
@@ -134,7 +134,7 @@ record WorkspacePlacer(LeaderContext context, Jobs jobs, Members members, Placem
         }
         return placement.matching(job).stream()
                 .filter(member -> member.status() != MemberStatus.LEFT
-                        && Workspace.placeOf(member).equals(place))
+                        && member.workspacePlace().equals(place))
                 .map(Member::name)
                 .findFirst()
                 .or(() -> node.filter(

@@ -31,7 +31,7 @@ public record WorkspaceRemover(LeaderContext context, Members members, Writes wr
 
     private void remove(String id, String place) {
         members.all().stream()
-                .filter(member -> member.alive() && Workspace.placeOf(member).equals(place))
+                .filter(member -> member.alive() && member.workspacePlace().equals(place))
                 .findFirst()
                 .ifPresentOrElse(
                         node -> writes.afterCommit(new Effect.DeleteWorkspace(context.fence(), node.name(), id)),

@@ -52,6 +52,7 @@ public final class StallMonitor implements LeaderTask {
     private final OverdueRunDetector overdue;
     private final MissingTargetRule targets;
     private final MissingTargetDetector missing;
+    private final RunAdmission admission;
     private final SharedAlertNotifier notifier;
     private final Set<JobName> watched = new HashSet<>(); // they have executions or the alert
     private final Map<JobName, StallFinding> reported = new HashMap<>();
@@ -60,6 +61,7 @@ public final class StallMonitor implements LeaderTask {
     private Instant nextScan; // not before this
     private Optional<Instant> nextLimit = Optional.empty();
     private boolean changed = true;
+    private Optional<Map<JobName, String>> stuckDays = Optional.empty(); // empty until the server has told this leader
 
     public StallMonitor(
             LeaderContext context,
@@ -74,6 +76,7 @@ public final class StallMonitor implements LeaderTask {
             NotificationPolicy notifications) {
         this.jobs = jobs;
         this.writes = writes;
+        this.admission = admission;
         orphans = runs.orphans();
         overdue = new OverdueRunDetector(members, writes, runs, applications);
         targets = new MissingTargetRule(jobs, runs.placement(), applications);
@@ -101,6 +104,11 @@ public final class StallMonitor implements LeaderTask {
     /** Call when any other part of the engine may have changed something. */
     public void engineChanged() {
         changed = true;
+    }
+
+    /** See {@link io.dkron.core.engine.Event.PreviousDaysStuck}. */
+    public void previousDaysStuck(Map<JobName, String> causes) {
+        stuckDays = Optional.of(causes);
     }
 
     /** Call when a job's record is written, as it is when a run starts or ends. */
@@ -200,7 +208,18 @@ public final class StallMonitor implements LeaderTask {
 
     private Optional<StallFinding> check(JobEntry entry, Instant now) {
         Optional<StallFinding> withoutTarget = missing.check(entry, now);
-        return overdue.check(entry, now).or(() -> withoutTarget);
+        return overdue.check(entry, now).or(() -> withoutTarget).or(() -> checkPreviousDay(entry));
+    }
+
+    /** An alert of an earlier leader stays open until this one knows better. */
+    private Optional<StallFinding> checkPreviousDay(JobEntry entry) {
+        if (targets.isHeldOnPurpose(entry) || !admission.awaitsPreviousDay(entry)) {
+            return Optional.empty();
+        }
+        return stuckDays
+                .map(all -> Optional.ofNullable(all.get(entry.name())))
+                .orElseGet(() -> entry.state().watch().open(KIND).map(Alert::text))
+                .map(text -> new StallFinding(text, Set.of("day:" + entry.name()), false));
     }
 
     private void step(JobEntry entry, Runnable change) {

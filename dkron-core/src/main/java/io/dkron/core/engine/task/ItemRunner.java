@@ -122,7 +122,7 @@ final class ItemRunner implements RunListener {
     @Override
     public RunInput starting(JobEntry entry, RemainingWork.Start group) {
         RunInput input = group.input();
-        if (input.task().isPresent() || !entry.definition().isSet(JobFields.FOR_EACH)) {
+        if (!CompositeRun.of(entry.definition(), input).equals(Optional.of(CompositeRun.ITEMS))) {
             return input;
         }
         toReview.add(new StepRun(entry.name(), group.group()));

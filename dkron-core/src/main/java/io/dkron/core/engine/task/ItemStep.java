@@ -165,12 +165,12 @@ final class ItemStep {
                         && item.attempts().last().isPresent());
     }
 
-    /** The output of the step: a count, and a line for each of the first items that failed. */
+    /** The output of the step: a count, and a line for each of the first items that failed. Their values belong to the parent, which its readers may not see. */
     String describe() {
         String count = summary().succeeded() + " of " + items.size() + " items succeeded"
                 + (inherited.isEmpty() ? "" : ", " + inherited.size() + " of them in an earlier run");
         return failed().limit(MAX_LISTED)
-                .map(item -> "\nitem " + indexOf(item) + " " + shortened(items.get(indexOf(item))) + ": "
+                .map(item -> "\nitem " + indexOf(item) + ": "
                         + shortened(item.attempts()
                                 .last()
                                 .orElseThrow()

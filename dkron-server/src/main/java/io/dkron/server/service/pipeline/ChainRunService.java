@@ -44,7 +44,8 @@ public record ChainRunService(
     /** The newest chain runs of each of these roots, and all their open ones; newest first. */
     public List<ChainRun> of(Collection<Job> roots, int each) {
         return roots.stream()
-                .flatMap(root -> stored.list(ChainRunIds.prefixOf(root.state().uid()), each))
+                .flatMap(root -> ChainRunIds.allPrefixesOf(root.state().uid()))
+                .flatMap(prefix -> stored.list(prefix, each))
                 .sorted(NEWEST_FIRST)
                 .toList();
     }
@@ -52,8 +53,7 @@ public record ChainRunService(
     /** As {@link #of}, without those of tasks. */
     public List<ChainRun> ofDays(Collection<Job> roots, int each) {
         return roots.stream()
-                .flatMap(root -> ChainRun.ofDays(
-                        stored.list(ChainRunIds.prefixOf(root.state().uid()), Integer.MAX_VALUE), each))
+                .flatMap(root -> stored.list(ChainRunIds.prefixOf(root.state().uid()), each))
                 .sorted(NEWEST_FIRST)
                 .toList();
     }
