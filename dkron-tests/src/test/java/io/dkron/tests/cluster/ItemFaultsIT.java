@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dkron.core.store.StoreServer;
+import io.dkron.core.store.StoreServerSource;
 import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
@@ -14,14 +16,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A thousand items on three servers and two agents, while an agent restarts and the leader is killed (protocol P56). */
-@WholeRun
 @ResourceLock(Cluster.ONE_AT_A_TIME)
 class ItemFaultsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -32,8 +35,30 @@ class ItemFaultsIT {
 
     @Test
     void p56EachItemSucceedsOnceAndTheFollowerGetsAllResults() throws IOException {
+        runWithFaults(Stream.empty());
+    }
+
+    /** Of all stores, Consul allows the smallest transactions. */
+    @Test
+    @WholeRun
+    void p56SoItIsWithinTheLimitsOfConsul() throws Exception {
+        StoreServerSource consul = ServiceLoader.load(StoreServerSource.class).stream()
+                .map(ServiceLoader.Provider::get)
+                .filter(source -> source.backend().equals("consul"))
+                .findFirst()
+                .orElseThrow();
+        try (StoreServer store = consul.create()) {
+            store.start();
+            runWithFaults(Stream.concat(
+                    consul.flags().stream(), Stream.of("--backend=consul", "--backend-machine=" + store.machine())));
+        }
+    }
+
+    private void runWithFaults(Stream<String> storeFlags) throws IOException {
         Path done = Files.createFile(folder.resolve("done"));
-        try (Cluster cluster = Cluster.of(folder.resolve("cluster"), 3, 2, Optional.empty(), "--agent-lost-after=10m")
+        String[] flags =
+                Stream.concat(storeFlags, Stream.of("--agent-lost-after=10m")).toArray(String[]::new);
+        try (Cluster cluster = Cluster.of(folder.resolve("cluster"), 3, 2, Optional.empty(), flags)
                 .start()) {
             Node leader = cluster.leader();
             Api api = cluster.followers().getFirst().api();
