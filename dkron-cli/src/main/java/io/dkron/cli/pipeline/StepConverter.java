@@ -84,6 +84,7 @@ final class StepConverter {
     private SourceValue withWorkspace(SourceValue job) {
         return top.find("workspace").isPresent()
                         && !job.map().containsKey("workspace")
+                        && !job.map().containsKey("on_failure") // which must also run if the workspace is lost
                         && PipelineHead.hasFiles(job.require("executor").text().strip())
                 ? job.with("workspace", top.require("workspace"))
                 : job;

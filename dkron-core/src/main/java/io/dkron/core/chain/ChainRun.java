@@ -198,9 +198,17 @@ public record ChainRun(
                 origin,
                 startedAt,
                 Optional.of(now),
-                State.of(all),
+                stateAfter(all),
                 new Resume(resumes(), false, Optional.empty(), false, 0, resume.timedFrom(), false),
                 all.size());
+    }
+
+    /** A step that is retired or has expired is not due on a day, but a task still needs it. */
+    private State stateAfter(Collection<ChainStep> all) {
+        State state = State.of(all);
+        return state == State.SUCCESS && isForTask() && all.stream().anyMatch(step -> step.state() == StepState.SKIPPED)
+                ? State.INCOMPLETE
+                : state;
     }
 
     /** Open again, with its steps still to be reset. For {@code timedFrom}, see {@link Resume}. */

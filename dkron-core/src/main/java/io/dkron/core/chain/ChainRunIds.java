@@ -62,10 +62,10 @@ public final class ChainRunIds {
         return steps(id) + job(job);
     }
 
-    /** The id of the workspace of this head's steps. Each run of the head begins a new one. */
-    public static String workspace(String id, ChainStep head) {
-        return id + "-"
-                + hash(head.uid() + "/" + head.run().orElseThrow().group()).substring(0, ROOT_LENGTH);
+    /** The id of the workspace of this head's steps. It belongs to the head's run, also in a chain run that a repair has made. */
+    public static String workspace(ChainStep head) {
+        String id = of(head.uid(), head.run().orElseThrow().group());
+        return id + "-" + hash(id).substring(0, ROOT_LENGTH);
     }
 
     /** Whether {@link #workspace} can return this name. It cannot return those of ordinary folders, such as {@code db} or {@code 2024}. */

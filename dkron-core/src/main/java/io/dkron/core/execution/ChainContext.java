@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param task the task that its chain run works for
  * @param workspace it is set when the run starts, since only then is its place known
  * @param items the list of a step with {@code for_each}, as its parent wrote it
- * @param itemSource for such a step, a digest of its parents' runs
+ * @param itemSource for such a step, a digest of its parents' runs; for an item, the {@link ItemSummary#origin} of its step
  */
 public record ChainContext(
         Optional<Instant> previous,

@@ -17,13 +17,15 @@ import java.util.TreeMap;
  *
  * @param undone the positions, from 0, of the items that did not succeed
  * @param source digests of the parents' runs and of the list. The positions hold for another run of the step only if it has the same
+ * @param origin the group of the run that began these items, which later runs have continued
  */
-public record ItemSummary(int count, List<Integer> undone, String source) {
+public record ItemSummary(int count, List<Integer> undone, String source, long origin) {
     /** The key of the step's result: a JSON array with the result of each item, or null. It is absent if that is too large. */
     public static final String RESULTS = "items";
 
     private static final String COUNT = "count";
     private static final String UNDONE = "failed";
+    private static final String ORIGIN = "first_run";
 
     public ItemSummary {
         undone = List.copyOf(undone);
@@ -52,7 +54,8 @@ public record ItemSummary(int count, List<Integer> undone, String source) {
         return Optional.of(new ItemSummary(
                 Integer.parseInt(run.result().get(COUNT)),
                 positions((List<?>) Json.read(run.result().get(UNDONE))),
-                sourceOf(run)));
+                sourceOf(run),
+                Long.parseLong(run.result().get(ORIGIN))));
     }
 
     private static List<Integer> positions(List<?> numbers) {
@@ -69,6 +72,7 @@ public record ItemSummary(int count, List<Integer> undone, String source) {
     public SortedMap<String, String> asResult(Optional<String> results) {
         SortedMap<String, String> values = new TreeMap<>();
         values.put(COUNT, Integer.toString(count));
+        values.put(ORIGIN, Long.toString(origin));
         values.put(UNDONE, new String(Json.write(undone), StandardCharsets.UTF_8));
         results.ifPresent(array -> values.put(RESULTS, array));
         return values;
@@ -80,6 +84,7 @@ public record ItemSummary(int count, List<Integer> undone, String source) {
                 .startObject()
                 .number("count", count)
                 .text("source", source)
+                .number("origin", origin)
                 .name("undone")
                 .value(undone)
                 .endObject();
@@ -90,6 +95,7 @@ public record ItemSummary(int count, List<Integer> undone, String source) {
                 .map(fields -> new ItemSummary(
                         Integer.parseInt(fields.get("count").toString()),
                         positions((List<?>) fields.get("undone")),
-                        Json.text(fields, "source")));
+                        Json.text(fields, "source"),
+                        Long.parseLong(fields.get("origin").toString())));
     }
 }

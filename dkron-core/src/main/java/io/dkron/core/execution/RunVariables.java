@@ -140,9 +140,13 @@ public record RunVariables(
                 .orElse(execution.group()));
     }
 
-    /** With the key, since a restore can set the sequence back. */
+    /** With the key, since a restore can set the sequence back. An item keeps its id when a later run of its step continues it. */
     private static String taskId(Execution execution, TaskInput task) {
-        String identity = execution.key().jobUid() + "/" + task.sequence() + "/" + task.key();
+        String identity = execution.key().jobUid() + "/"
+                + (task.isItem()
+                        ? execution.input().context().itemSource() + "#"
+                                + TaskInput.itemIndex(task.key()).orElseThrow()
+                        : task.sequence() + "/" + task.key());
         return Digests.hex(identity.getBytes(StandardCharsets.UTF_8), 16);
     }
 

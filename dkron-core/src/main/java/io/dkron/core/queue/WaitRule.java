@@ -67,9 +67,17 @@ public final class WaitRule {
             if (followsPreviousDay(job.definition(), run)) {
                 reasons.add(WaitReason.PREVIOUS_DAY);
             }
+            if (awaitsEnabling(job.definition(), run)) {
+                reasons.add(WaitReason.INACTIVE);
+            }
             turn.shortage().ifPresent(reasons::add);
         }
         return reasons;
+    }
+
+    /** A step of a pipeline's task waits as a task does. If it were skipped like the step of a day, that task's work would be lost. */
+    public static boolean awaitsEnabling(JobDefinition job, PendingRun run) {
+        return job.disabled() && !run.input().runClass().servesSchedule();
     }
 
     /** Whether the run may start only once the instant before its own is done. A run by hand is a person's way past that. */

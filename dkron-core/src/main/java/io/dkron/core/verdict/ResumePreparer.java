@@ -278,8 +278,30 @@ public record ResumePreparer(VerdictReader verdicts) {
                         .filter(own -> own.group() > run.version()
                                 || (own.group() == run.group() && step.status().countsAsSuccess()))
                         .isEmpty())
-                .map(run -> step.adopting(run.run().orElseThrow().times(), run.end()))
+                .map(run ->
+                        withWorkspace(step.adopting(run.run().orElseThrow().times(), run.end()), verdict.orElseThrow()))
                 .orElseGet(() -> withItemsOfLastRun(step, verdict));
+    }
+
+    /** A head brings its workspace, whose place is known to the chain runs in which its steps have run. */
+    private ChainStep withWorkspace(ChainStep head, Verdict verdict) {
+        Job job = verdicts.jobOf(verdict);
+        if (!job.definition().isHead()) {
+            return head;
+        }
+        OutcomeIndex index = verdicts.index();
+        return verdicts.withAllBelow(job, verdict.unit())
+                .flatMap(step -> step.runs().stream())
+                .map(OutcomeRecord::chain)
+                .distinct()
+                .flatMap(id -> index.chainRun(id).stream())
+                .flatMap(chain -> index.withSteps(chain).stepOf(job).stream())
+                .filter(other ->
+                        other.run().map(ChainStep.Run::group).equals(head.run().map(ChainStep.Run::group)))
+                .flatMap(other -> other.workspace().stream())
+                .findFirst()
+                .map(head::withWorkspace)
+                .orElse(head);
     }
 
     /** A chain run that stands in for an expired one goes on with the items that the outcome has as done. */

@@ -91,7 +91,7 @@ class PipelineTasksTest {
         add("'key':'k'");
         tiles.find("['a','b']");
         tiles.convert("b");
-        assertThat(last().error()).isEqualTo("tiles-convert: failed");
+        assertThat(last().error()).startsWith("steps are undone: failed. See: dkron chain get ");
         assertThat(chains.resume()).isInstanceOf(Outcome.NotResumable.class);
 
         retry();
@@ -159,6 +159,81 @@ class PipelineTasksTest {
         tiles.find("[]");
         chains.succeed("tiles-publish");
         assertThat(task().state()).isEqualTo(TaskState.SUCCESS);
+    }
+
+    @Test
+    void aTaskWaitsForADisabledStep() {
+        tiles.step("publish", "convert", "'disabled':true");
+        add("'key':'k'");
+        tiles.find("[]");
+        tiles.runs.restart();
+        bench.pass(Duration.ofDays(2));
+        assertThat(bench.orders).isEmpty();
+        assertThat(task().state()).isEqualTo(TaskState.RUNNING);
+
+        tiles.step("publish", "convert");
+        chains.succeed("tiles-publish");
+        assertThat(task().state()).isEqualTo(TaskState.SUCCESS);
+    }
+
+    @Test
+    void aStepThatHasExpiredFailsTheTaskUntilItIsRetried() {
+        tiles.step("publish", "convert", "'expires_at':'" + bench.now.plusSeconds(1) + "'");
+        bench.pass(Duration.ofSeconds(2));
+        add("'key':'k'");
+        tiles.find("[]");
+        assertThat(task().state()).isEqualTo(TaskState.FAILED);
+
+        tiles.step("publish", "convert");
+        retry();
+        assertThat(running()).containsExactly("tiles-publish k");
+    }
+
+    @Test
+    void aStepAboveAToleratedFailureIsNotALastStep() {
+        tiles.steps("", "'allow_failure':true");
+        add("'key':'k'");
+        tiles.find("['a','b']");
+        tiles.convert("b");
+        chains.succeed("tiles-publish", Map.of("url", "u"));
+
+        assertThat(last().values()).isEqualTo(Map.of("url", "u"));
+    }
+
+    @Test
+    void deletingARunningStepFailsTheTask() {
+        add("'key':'k'");
+        tiles.find("[]");
+        bench.delete("tiles-publish", false);
+        bench.pass(Duration.ofSeconds(1));
+
+        assertThat(task().state()).isEqualTo(TaskState.FAILED);
+    }
+
+    @Test
+    void cancellingTheChainRunCancelsTheTask() {
+        add("'key':'k'");
+        bench.step(new Event.CancelChainRun(
+                bench.now, bench.request(), chains.newest().id()));
+        tiles.obeyCancellations();
+
+        assertThat(task().state()).isEqualTo(TaskState.CANCELLED);
+    }
+
+    @Test
+    void anItemKeepsItsIdWhenTheTaskIsRetried() {
+        add("'key':'k'");
+        tiles.find("['a','b']");
+        List<String> ids = bench.orders.stream()
+                .map(order -> variable(order, "DKRON_TASK_ID"))
+                .toList();
+        assertThat(ids).doesNotHaveDuplicates();
+        tiles.convert("b");
+        for (int round = 0; round < 2; round++) {
+            retry();
+            assertThat(variable(chains.order("tiles-convert"), "DKRON_TASK_ID")).isEqualTo(ids.get(1));
+            tiles.convert("b");
+        }
     }
 
     @Test

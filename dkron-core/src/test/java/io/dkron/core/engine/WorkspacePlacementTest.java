@@ -4,11 +4,14 @@ import static io.dkron.core.engine.TilesBench.WORKSPACE;
 import static io.dkron.core.engine.TilesBench.variable;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.Workspace;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -64,6 +67,31 @@ class WorkspacePlacementTest {
                 .returns(first.key().node(), Effect.DeleteWorkspace::node);
         assertThat(tiles.product.days.resume(chains.newest(), "tiles-publish"))
                 .isInstanceOf(Outcome.NotResumable.class);
+    }
+
+    @Test
+    void aRepairAfterEachEditFindsTheSameFolder() {
+        tiles.head(PipelineBench.daily(2));
+        bench.pass(Duration.between(bench.now, PipelineBench.march(2, 2)));
+        RunOrder first = chains.order("tiles-find");
+        tiles.find("[]");
+        chains.fail("tiles-publish", 1);
+
+        for (String name : List.of("check", "audit")) {
+            tiles.step(name, "convert", WORKSPACE);
+            tiles.step("publish", name, WORKSPACE);
+            tiles.product
+                    .commands(tiles.product.plan(List.of("tiles-" + name, "tiles-publish"), 2, 2, Caller.SYSTEM))
+                    .forEach(Runnable::run);
+
+            RunOrder order = chains.order("tiles-" + name);
+            assertThat(order.key().node()).isEqualTo(first.key().node());
+            assertThat(order.variables().run())
+                    .containsEntry("DKRON_WORKSPACE_ID", variable(first, "DKRON_WORKSPACE_ID"))
+                    .containsEntry("DKRON_WORKSPACE_NEW", "false");
+            chains.succeed("tiles-" + name);
+            chains.fail("tiles-publish", 1);
+        }
     }
 
     @Test

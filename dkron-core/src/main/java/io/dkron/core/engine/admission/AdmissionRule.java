@@ -71,7 +71,9 @@ record AdmissionRule(
         }
         // A schedule has no firings while its job is inactive.
         boolean followsEvent = run.trigger() == Trigger.DEPENDENT || run.trigger() == Trigger.HOOK;
-        return followsEvent && !job.isActiveAt(now) ? Optional.of(DropReason.INACTIVE) : Optional.empty();
+        return followsEvent && !job.isActiveAt(now) && !WaitRule.awaitsEnabling(job, run)
+                ? Optional.of(DropReason.INACTIVE)
+                : Optional.empty();
     }
 
     private WaitRule.Turn turn(JobEntry entry, PendingRun run, Lane lane, Instant now) {

@@ -18,6 +18,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.PipelineHead;
+import io.dkron.core.job.WorkerTarget;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +84,7 @@ public final class TaskChainRuns {
             return false;
         }
         Map<JobName, ParentEnd> ends = ParentLocator.ended(chain, job.needs());
-        return job.disabledOrRetired()
+        return WorkerTarget.isRetired(job)
                 || !PipelineHead.isStepOf(job, chain.run().root())
                 || (!job.isSet(JobFields.ON_FAILURE)
                         && JoinRule.elsewhere(job.needs(), ends)

@@ -10,9 +10,11 @@ import io.dkron.core.engine.chain.ChainRunner;
 import io.dkron.core.engine.chain.StepCanceller;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.job.ChangeLog;
+import io.dkron.core.engine.run.ExecutionCanceller;
 import io.dkron.core.engine.run.Runs;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.history.Change;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +39,7 @@ public record ChainRunCanceller(
         if (refusal.isPresent()) {
             return refusal.get();
         }
+        cancelTask(event);
         for (ChainStep step : open) {
             changes.note(
                     event,
@@ -48,6 +51,24 @@ public record ChainRunCanceller(
             writes.endStep();
         }
         return new Outcome.Done();
+    }
+
+    /** Ends the task of that chain run as cancelled. For a caller who may not do that, it fails once its steps are cancelled. */
+    private void cancelTask(Event.CancelChainRun event) {
+        for (ChainStep step : List.copyOf(chains.openSteps(event.id()))) {
+            jobs.find(step)
+                    .filter(entry -> entry.definition().isHead()
+                            && refusal(event.request().caller(), entry).isEmpty())
+                    .ifPresent(head -> head.unsettled().stream()
+                            .filter(attempt -> CompositeRun.STEPS.matches(attempt)
+                                    && attempt.input().chain().equals(event.id()))
+                            .findFirst()
+                            .ifPresent(attempt -> {
+                                new ExecutionCanceller(writes, runs.results(), runs.cancellations())
+                                        .cancel(head, attempt, RunRequests.callerOf(event), event.now());
+                                writes.endStep();
+                            }));
+        }
     }
 
     private Optional<Outcome> refusal(Caller caller, JobEntry entry) {

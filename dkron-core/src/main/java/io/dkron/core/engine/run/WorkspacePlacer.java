@@ -64,7 +64,7 @@ record WorkspacePlacer(LeaderContext context, Jobs jobs, Members members, Placem
                     "it has a workspace only in a chain run of its pipeline; run the pipeline, or resume a chain run",
                     RunDetails.NONE);
         }
-        String id = ChainRunIds.workspace(input.chain(), head.get());
+        String id = ChainRunIds.workspace(head.get());
         boolean isNew =
                 steps.stream().noneMatch(step -> hasLeftFiles(step, head.get().job()));
         Optional<String> known = head.get().workspace().filter(place -> !isNew || exists(place, now));

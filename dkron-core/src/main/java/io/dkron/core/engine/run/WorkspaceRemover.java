@@ -24,8 +24,7 @@ public record WorkspaceRemover(LeaderContext context, Members members, Writes wr
     @Override
     public void chainClosed(ChainRun chain, Collection<ChainStep> steps, Instant now) {
         if (chain.state() == ChainRun.State.SUCCESS) {
-            steps.forEach(step ->
-                    step.workspace().ifPresent(place -> remove(ChainRunIds.workspace(chain.id(), step), place)));
+            steps.forEach(step -> step.workspace().ifPresent(place -> remove(ChainRunIds.workspace(step), place)));
         }
     }
 

@@ -44,6 +44,7 @@ final class ItemStep {
 
     private final List<String> items;
     private final RunInput input;
+    private final long origin;
 
     /** The results of the items that an earlier run has done; {@link Json#NULL} for those that were not kept. */
     private final Map<Integer, Object> inherited = new HashMap<>();
@@ -57,6 +58,9 @@ final class ItemStep {
     ItemStep(Execution run, ItemList list, ZoneId jobZone, Optional<ParentEnd> earlier) {
         this.run = run;
         items = list.items();
+        Optional<ItemSummary> continued = earlier.flatMap(ParentEnd::items)
+                .filter(summary -> summary.source().equals(ItemSummary.sourceOf(run)));
+        origin = continued.map(ItemSummary::origin).orElse(run.group());
         RunInput own = run.input();
         input = RunInput.NONE
                 .withAt(run.worksFor())
@@ -65,10 +69,9 @@ final class ItemStep {
                 .withUpstream(own.upstream())
                 .withChain(own.chain())
                 .withAlone(true)
-                .withContext(own.context().withItems(Optional.empty()).withItemSource(""));
-        earlier.ifPresent(end -> end.items()
-                .filter(summary -> summary.source().equals(ItemSummary.sourceOf(run)))
-                .ifPresent(summary -> inherit(summary, end.result().get(ItemSummary.RESULTS))));
+                .withContext(own.context().withItems(Optional.empty()).withItemSource(Long.toString(origin)));
+        continued.ifPresent(
+                summary -> inherit(summary, earlier.orElseThrow().result().get(ItemSummary.RESULTS)));
     }
 
     private void inherit(ItemSummary summary, String gathered) {
@@ -129,7 +132,7 @@ final class ItemStep {
                 .filter(index -> !inherited.containsKey(index) && success(index).isEmpty())
                 .boxed()
                 .toList();
-        return new ItemSummary(items.size(), undone, ItemSummary.sourceOf(run));
+        return new ItemSummary(items.size(), undone, ItemSummary.sourceOf(run), origin);
     }
 
     private Optional<TaskResult> success(int index) {

@@ -22,6 +22,7 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
 import io.dkron.core.job.Need;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskResult;
@@ -44,8 +45,6 @@ import java.util.stream.Collectors;
 final class PipelineTaskRunner implements RunListener {
     /** More than a pipeline can have. */
     private static final int MAX_STEPS = 1_000;
-
-    private static final int MAX_NAMED = 5;
 
     private final Jobs jobs;
     private final Writes writes;
@@ -168,12 +167,12 @@ final class PipelineTaskRunner implements RunListener {
         Instant start = attempt.startedAt();
         Instant end = now.isBefore(start) ? start : now;
         if (chain.state() != ChainRun.State.SUCCESS) {
-            boolean cancelled = attempt.cancelAsked() || chain.state() == ChainRun.State.CANCELLED;
+            // A step is also cancelled by an edit, and a cancelled task would be forgotten without a word.
             return attempt.ended(
-                    cancelled ? ExecutionState.CANCELLED : ExecutionState.FAILED,
+                    attempt.cancelAsked() ? ExecutionState.CANCELLED : ExecutionState.FAILED,
                     start,
                     end,
-                    Outputs.reason(describeUndone(steps)));
+                    Outputs.reason(describeUndone(chain, steps)));
         }
         ResultValues result = TaskResult.checked(attempt, resultOf(steps));
         return result.fault().isEmpty()
@@ -191,34 +190,39 @@ final class PipelineTaskRunner implements RunListener {
                         .build();
     }
 
-    private static String describeUndone(Collection<ChainStep> steps) {
-        List<String> undone = steps.stream()
+    /** Without the names of the steps, which the task's reader may not see. */
+    private static String describeUndone(ChainRun chain, Collection<ChainStep> steps) {
+        return steps.stream()
                 .filter(step -> ResumePlan.isResumable(step) || step.isGap())
-                .map(step -> step.job() + ": " + step.state().text()
+                .map(step -> step.state().text()
                         + (step.reason().code().isEmpty()
                                 ? ""
                                 : " (" + step.reason().code() + ")"))
-                .toList();
-        return String.join(", ", undone.subList(0, Math.min(MAX_NAMED, undone.size())))
-                + (undone.size() > MAX_NAMED ? ", and " + (undone.size() - MAX_NAMED) + " more" : "");
+                .distinct()
+                .collect(Collectors.joining(", ", "steps are undone: ", ". See: dkron chain get " + chain.id()));
     }
 
-    /** The values of the last steps that succeeded. Handlers do not count, and the results of items are only for their followers. */
+    /** The values of the steps that succeeded, and below which no step has run. Handlers do not count, nor the results of items. */
     private ResultValues resultOf(Collection<ChainStep> steps) {
         List<ChainStep> work = steps.stream()
-                .filter(step -> step.state() == StepState.SUCCESS
+                .filter(step -> step.status().countsAsSuccess()
                         && step.needs().stream().allMatch(need -> need.on() == Need.Outcome.SUCCESS))
                 .toList();
-        Set<JobName> followed = work.stream()
-                .flatMap(step -> step.needs().stream())
-                .map(Need::job)
-                .collect(Collectors.toSet());
+        Map<JobName, List<JobName>> parents = steps.stream()
+                .collect(Collectors.toMap(
+                        ChainStep::job,
+                        step -> step.needs().stream().map(Need::job).toList()));
+        Set<JobName> followed = Lineage.reachable(
+                work.stream().flatMap(step -> parents.get(step.job()).stream()).toList(),
+                job -> parents.getOrDefault(job, List.of()));
         SortedMap<String, String> values = new TreeMap<>();
         for (ChainStep last : work) {
-            if (followed.contains(last.job()) || last.status().items().isPresent()) {
+            if (followed.contains(last.job())
+                    || last.state() != StepState.SUCCESS
+                    || last.status().items().isPresent()) {
                 continue;
             } else if (last.status().isResultOmitted()) {
-                return ResultValues.invalid("the nodes of " + last.job() + " wrote different results");
+                return ResultValues.invalid("the nodes of a last step wrote different results");
             }
             for (Map.Entry<String, String> value : last.status().result().entrySet()) {
                 if (!values.computeIfAbsent(value.getKey(), key -> value.getValue())
