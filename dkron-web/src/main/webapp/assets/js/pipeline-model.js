@@ -11,7 +11,7 @@ import { instant } from './time.js';
  *     items?: ItemCount, workspace?: string, on_failure?: boolean,
  *     needed?: boolean, tolerated?: boolean, suspended?: boolean, started_at?: string, finished_at?: string|null}} Step its state is empty if it takes no part in the chain run
  * @typedef {{id: string, state: string, root?: string, backfill?: string, task?: string, at: string, started_at: string, finished_at: string|null,
- *     timezone?: string, resumes: number, repeated?: boolean, restarts?: string[], changed?: {at: string, day: string}, jobs: Step[]}} ChainRun
+ *     timezone?: string, resumes: number, hidden_undone?: boolean, repeated?: boolean, restarts?: string[], changed?: {at: string, day: string}, jobs: Step[]}} ChainRun
  * @typedef {{ready: number, start: number, end: number, after?: Timing, critical: boolean}} Timing after: the step that made it ready
  * @typedef {{names: string[], head?: string, first?: string, has: (job: string) => boolean}} Subject
  *     head: only if it is one of several connected pipelines; first: the job that a backfill starts, if there is exactly one

@@ -82,7 +82,7 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
     }
 
     private void summarize(String id, String state, Map<String, Object> run) {
-        String omitted = OmittedSteps.describe(List.of(run));
+        String omitted = OmittedSteps.describe(List.of(run)) + hiddenCause(run);
         boolean resumable = !Fields.list(run, "restarts").isEmpty();
         out.println(
                 Safe.text("chain run " + id + ": " + (state.equals("running") ? "still running" : state)) + omitted);
@@ -91,6 +91,11 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
         } else if (!state.equals("running") && !state.equals("success") && resumable) {
             out.println("  continue with: dkron chain resume " + Safe.text(id));
         }
+    }
+
+    /** The end of a line about the chain run; empty text if its visible steps account for its state. */
+    static String hiddenCause(Map<String, Object> run) {
+        return run.containsKey("hidden_undone") ? "; a step that is hidden from you did not succeed" : "";
     }
 
     /** Such as {@code " (37 of 40)"}; empty text unless the step or verdict has items. */

@@ -353,6 +353,16 @@ class PipelineCommandsTest extends CommandTest {
     }
 
     @Test
+    void aStateThatIsDueToAHiddenStepSaysSo() {
+        String run = "{'state':'failed','hidden_undone':true,'root':'p','task':'k'}";
+        answer(run, "{}", run);
+
+        assertThat(dkron("chain", "get", "c").ends(0).out())
+                .contains("failed, for task k; a step that is hidden from you did not succeed");
+        assertThat(dkron("chain", "resume", "c").ends(1).out()).contains("failed; a step that is hidden from you");
+    }
+
+    @Test
     void anOlderSuccessExcusesOnlyAnInstantThatLackedAJoin() {
         String backfill =
                 "{'id':'b','state':'finished','chain':true,'total':1,'succeeded':0,'failed':['t'],'made_up':['t']}";

@@ -260,6 +260,37 @@ class TeamIsolationIT {
     }
 
     @Test
+    void nobodyIsToldOfASuccessIfAHiddenStepFailed() {
+        String job = "{'name':'%s','schedule':'@manually','metadata':{'dkron_pipeline':'iso'},%s}";
+        String step = "'executor':'shell','executor_config':{'command':'%s'},'parent_job':'%s'";
+        created.add("/v1/jobs/iso?cascade=true");
+        for (String body : List.of(
+                job.formatted("iso", "'executor':'pipeline'"),
+                job.formatted("iso-find", step.formatted("true", "iso")),
+                job.formatted(HIDDEN, step.formatted("false", "iso-find")))) {
+            expect(201, as(admin, "POST", "/v1/jobs", body));
+        }
+        expect(200, as(admin, "POST", "/v1/jobs/iso/run", ""));
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> newestChainRun(admin, "iso").path("state").asText().equals("failed"));
+
+        JsonNode ofHead = newestChainRun(token("iso-head", "'grants':['run:iso']"), "iso");
+        JsonNode ofStep = newestChainRun(token("iso-step", "'grants':['run:iso-find']"), "iso-find");
+
+        assertThat(ofHead.path("state").asText()).isEqualTo("failed");
+        assertThat(ofStep.path("state").asText()).isEqualTo("incomplete");
+        assertThat(List.of(ofHead, ofStep)).allSatisfy(run -> {
+            assertThat(run.path("hidden_undone").asBoolean()).isTrue();
+            assertThat(run.toString()).doesNotContain(HIDDEN);
+        });
+        assertThat(newestChainRun(admin, "iso").has("hidden_undone")).isFalse();
+    }
+
+    private static JsonNode newestChainRun(String token, String job) {
+        return as(token, "GET", "/v1/chain-runs?job=" + job, "").json().path(0);
+    }
+
+    @Test
     void aRepeatedRequestDoesNotShowAJobThatWentToAnotherTeam() {
         String team = token("iso-repeater", "'grants':['edit:team=iso']," + ON_SERVERS);
         expect(201, save(team, "iso-moved", "iso", ""));

@@ -12,6 +12,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.Need;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
 import io.dkron.core.situation.ChainRunExplainer;
@@ -185,28 +186,43 @@ final class ChainRunView {
         json.endObject().endObject();
     }
 
-    /** Hidden jobs count only where the caller sees their effect anyway: in the root's backfill, or in a step that they held up. */
+    /**
+     * That of the visible steps, and of those whose head is visible, since its status tells their result anyway. But it is never a
+     * success that is none.
+     */
     ChainRun.State state() {
         if (run.finishedAt().isEmpty() || sight.all()) {
             return run.state();
         }
-        ChainRun.State seen = ChainRun.State.of(visible.values());
-        boolean affected = (run.backfill().isPresent() && visible.containsKey(run.root()))
-                || visible.values().stream().anyMatch(this::lacksHiddenSuccess);
-        return seen == ChainRun.State.SUCCESS && run.state() != seen && affected ? ChainRun.State.INCOMPLETE : seen;
+        ChainRun.State seen = ChainRun.State.of(all.values().stream()
+                .filter(step -> visible.containsKey(step.job()) || hasVisibleHead(step))
+                .toList());
+        return seen == ChainRun.State.SUCCESS && run.state() != seen ? ChainRun.State.INCOMPLETE : seen;
     }
 
-    private boolean lacksHiddenSuccess(ChainStep step) {
-        return step.state() == StepState.NOT_REACHED
-                && !step.status().isNotNeeded()
-                && step.needs().stream()
-                        .anyMatch(need -> need.on() == Need.Outcome.SUCCESS
-                                && step.reason().parents().contains(need.job())
-                                && !mayName(need.job()));
+    private boolean hasVisibleHead(ChainStep step) {
+        return jobs.apply(step.job())
+                .flatMap(found -> PipelineHead.nameOf(found.job().definition()))
+                .filter(head -> visible.containsKey(head) && isHead(head))
+                .isPresent();
+    }
+
+    /** Whether the visible steps alone do not account for the state. */
+    private boolean hasHiddenUndone() {
+        return run.finishedAt().isPresent()
+                && visible.size() < all.size()
+                && state() != ChainRun.State.of(visible.values());
+    }
+
+    private boolean isHead(JobName job) {
+        return jobs.apply(job).filter(found -> found.job().definition().isHead()).isPresent();
     }
 
     void write(JsonOut json, StepWaits waits) {
         json.startObject().text("id", run.id()).text("state", state().text());
+        if (hasHiddenUndone()) {
+            json.bool("hidden_undone", true);
+        }
         if (visible.containsKey(run.root())) {
             json.text("root", run.root().value())
                     .text("trigger", run.origin().trigger().text());
@@ -253,10 +269,7 @@ final class ChainRunView {
         }
         if (waits.lost(run, step).isPresent()) {
             json.text("reason", StepReason.LOST);
-        } else if (state == StepState.SUCCESS
-                && jobs.apply(step.job())
-                        .filter(found -> found.job().definition().isHead())
-                        .isPresent()) {
+        } else if (state == StepState.SUCCESS && isHead(step.job())) {
             json.text("reason", VerdictJson.STARTED);
         } else if (!reason.code().isEmpty()) {
             json.text("reason", reason.code());

@@ -169,7 +169,7 @@ public class ChainStepsResource {
         return withAncestors(joins);
     }
 
-    /** If the caller sees a success, other steps would tell of a hidden failure. */
+    /** In a chain run that succeeded, only a join that another one has kept from starting is undone. */
     private static Stream<ChainStep> undone(ChainRunView view) {
         boolean succeeded = view.state() == ChainRun.State.SUCCESS;
         return view.visibleSteps()

@@ -458,7 +458,11 @@ components:
       type: object
       properties:
         id: {type: string}
-        state: {type: string, enum: [running, success, failed, cancelled, incomplete]}
+        state:
+          type: string
+          enum: [running, success, failed, cancelled, incomplete]
+          description: incomplete also if only hidden steps did not succeed, unless the caller may read their head
+        hidden_undone: {type: boolean, description: true if the state is due to a step that is hidden from the caller; otherwise absent}
         root:
           type: string
           description: its first job; absent, like trigger and backfill, if the caller may not see it
