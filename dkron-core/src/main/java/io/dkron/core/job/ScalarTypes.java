@@ -220,8 +220,17 @@ final class ScalarTypes {
         if (!text.isEmpty()) {
             GoDuration.parse(text, why -> problems.add(name, why))
                     .filter(duration -> duration.compareTo(min) < 0)
-                    .ifPresent(low -> problems.add(name, min.isZero() ? "must not be negative" : "must be above zero"));
+                    .ifPresent(low -> problems.add(name, describeMinimum(min)));
         }
+    }
+
+    private static String describeMinimum(Duration min) {
+        if (min.isZero()) {
+            return "must not be negative";
+        }
+        return min.equals(Duration.ofNanos(1))
+                ? "must be above zero"
+                : "must be at least " + GoDuration.format(min).replace("h0m0s", "h");
     }
 
     static class Text extends FieldType<String> {

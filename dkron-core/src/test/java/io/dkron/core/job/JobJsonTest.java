@@ -82,6 +82,7 @@ class JobJsonTest {
                 "\"starts_at\":\"2030-01-01T00:00:00Z\",\"expires_at\":\"2029-01-01T00:00:00Z\"|expires_at|must not be before starts_at",
                 "\"timeout\":\"1w\"|timeout|unknown unit \"w\" in duration \"1w\"",
                 "\"timeout\":\"0s\"|timeout|must be above zero",
+                "\"tasks\":{\"remember\":\"23h\"}|tasks.remember|must be at least 24h",
                 "\"misfire\":\"never\"|misfire|must be skip, once or all",
                 "\"misfire_grace\":\"-1s\"|misfire_grace|must not be negative",
                 "\"retry_backoff\":0.5|retry_backoff|must be a number from 1 to 1000000",
