@@ -149,8 +149,8 @@ public final class ChainCommand implements Callable<Integer> {
         }
 
         private void table(Map<String, Object> run, List<Map<String, Object>> jobs, JobZoneReader zones) {
-            out().println(Safe.text(
-                    "chain run " + id + ": " + Fields.text(run, "state") + ", for " + worksFor(run, zones) + ChainRunFollower.hiddenCause(run)));
+            out().println(Safe.text("chain run " + id + ": " + Fields.text(run, "state") + ", for "
+                    + worksFor(run, zones) + ChainRunFollower.hiddenCause(run)));
             List<List<String>> rows = new ArrayList<>();
             rows.add(row("JOB", "STATE", "DURATION", "WHY"));
             jobs.forEach(job -> rows.add(row(

@@ -72,7 +72,9 @@ final class ChainGridCommand extends ApiCommand {
     }
 
     static String describeChange(Map<String, Object> day) {
-        return Safe.text("changed: " + Fields.text(day, "unit") + ": " + Fields.text(day, "message"));
+        String date = Fields.text(day, "day");
+        String instant = Fields.text(day, "unit").equals(date) ? "" : " (" + Fields.text(day, "at") + ")";
+        return Safe.text("changed: " + date + instant + ": " + Fields.text(day, "message"));
     }
 
     /** The days that are undone in followers which the caller may not read. */
@@ -128,11 +130,11 @@ final class ChainGridCommand extends ApiCommand {
         rows.add(row(
                 byDay ? "DAY" : "INSTANT",
                 jobs.stream().map(each -> Fields.text(each, "name")).toList()));
-        lines.forEach((label, states) -> rows.add(row(label, states)));
+        lines.forEach((label, states) -> rows.add(row(label.replaceFirst("#.*", ""), states)));
         out().println(TextTable.of(rows));
     }
 
-    /** Requests of the same second differ in their units, which begin with their instant. */
+    /** Requests of the same second differ in their units, which begin with their instant. Only that is shown. */
     private static String lineOf(Map<String, Object> verdict) {
         String unit = Fields.text(verdict, "unit");
         return unit.contains("#") ? unit : Fields.text(verdict, "at");

@@ -40,7 +40,7 @@ final class ChainItemsCommand extends ApiCommand {
     protected int run(ApiClient api) {
         Answer step = api.ask(Call.get(ChainRunFollower.path(id) + "/steps/" + Call.encoded(job)));
         if (!step.object().containsKey("items")) {
-            failed(job + " has no items in this chain run; see: dkron chain get " + id);
+            failed(job + " has no items in this chain run" + cause(api));
             return FAILED;
         }
         List<?> items = Fields.list(step.object(), "items");
@@ -53,6 +53,16 @@ final class ChainItemsCommand extends ApiCommand {
         }
         out().flush();
         return OK;
+    }
+
+    private String cause(ApiClient api) {
+        return ChainRunFollower.jobs(
+                        api.ask(Call.get(ChainRunFollower.path(id))).object())
+                .stream()
+                .filter(step -> Fields.text(step, "name").equals(job) && step.containsKey("message"))
+                .map(step -> ": " + Safe.text(Fields.text(step, "message")))
+                .findFirst()
+                .orElse("; see: dkron chain get " + id);
     }
 
     private static List<String> row(Map<String, Object> item) {

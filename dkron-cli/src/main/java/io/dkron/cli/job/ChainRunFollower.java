@@ -89,8 +89,18 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
         if (run.containsKey("changed")) {
             out.println("  its day has changed: " + Safe.text(Fields.text(Fields.object(run, "changed"), "message")));
         } else if (!state.equals("running") && !state.equals("success") && resumable) {
-            out.println("  continue with: dkron chain resume " + Safe.text(id));
+            out.println("  continue with: dkron chain resume " + Safe.text(id + fromOption(run)));
         }
+    }
+
+    /** A step that has failed on its parent's result would get the same one again. */
+    private static String fromOption(Map<String, Object> run) {
+        return jobs(run).stream()
+                .filter(job -> job.containsKey("resume_from")
+                        && Fields.strings(run, "restarts").contains(Fields.text(job, "name")))
+                .map(job -> " --from " + Fields.text(job, "resume_from"))
+                .findFirst()
+                .orElse("");
     }
 
     /** The end of a line about the chain run; empty text if its visible steps account for its state. */

@@ -363,6 +363,31 @@ class PipelineCommandsTest extends CommandTest {
     }
 
     @Test
+    void aGridShowsNoInternalNameOfARequest() {
+        String work = "{'day':'2026-03-02','at':'2026-03-02T10:00:00Z','unit':'2026-03-02T10:00:00Z#%s',"
+                + "'state':'failed','message':'a step is gone'}";
+        String both = work.formatted("a1") + "," + work.formatted("b2");
+        answer("{'jobs':[{'name':'p','instants':[" + both + "]}],'changed':[" + work.formatted("a1") + "]}");
+
+        assertThat(dkron("chain", "grid", "p").ends(0).out())
+                .contains("changed: 2026-03-02 (2026-03-02T10:00:00Z): a step is gone")
+                .doesNotContain("#")
+                .hasLineCount(4);
+    }
+
+    @Test
+    void aStepWithABadListSaysWhyAndIsResumedFromItsParent() {
+        String run = "{'state':'failed','restarts':['each'],"
+                + "'jobs':[{'name':'each','state':'failed','message':'the list is missing','resume_from':'find'}]}";
+        answer("{}", run, "{'executions':[]}", run);
+
+        assertThat(dkron("chain", "resume", "c").ends(1).out())
+                .contains("each: failed (the list is missing)", "continue with: dkron chain resume c --from find");
+        assertThat(dkron("chain", "items", "c", "each").ends(1).err())
+                .contains("each has no items in this chain run: the list is missing");
+    }
+
+    @Test
     void anOlderSuccessExcusesOnlyAnInstantThatLackedAJoin() {
         String backfill =
                 "{'id':'b','state':'finished','chain':true,'total':1,'succeeded':0,'failed':['t'],'made_up':['t']}";

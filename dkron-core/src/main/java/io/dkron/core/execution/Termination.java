@@ -107,6 +107,14 @@ public record Termination(Optional<Reason> reason, OptionalInt exitCode) {
                 .isPresent();
     }
 
+    /** The first line of a failure's output, after the limit that was exceeded, if one was. */
+    public String describe(String errorLine) {
+        if (!isLimitExceeded()) {
+            return errorLine;
+        }
+        return reasonText() + (errorLine.isEmpty() ? "" : " (" + errorLine + ")");
+    }
+
     /** Writes {@code reason} and {@code exit_code} into an open object, each only if it is known. */
     public void write(JsonOut json) {
         reason.ifPresent(why -> json.text("reason", why.text()));

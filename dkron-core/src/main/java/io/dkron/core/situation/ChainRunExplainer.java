@@ -7,8 +7,14 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ResumePlan;
+import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.execution.CompositeRun;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.Termination;
+import io.dkron.core.job.ForEach;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.Lineage;
@@ -34,6 +40,7 @@ import java.util.stream.Stream;
 /** Says whether a chain run should be resumed, and what that would start. For one request. */
 public final class ChainRunExplainer {
     private final JobFacts facts;
+    private final JobArchive archive;
     private final VerdictReader verdicts;
     private final RerunAdvisor advisor;
     private final ResumePlan.JobLookup jobs;
@@ -43,6 +50,7 @@ public final class ChainRunExplainer {
 
     public ChainRunExplainer(JobFacts facts, JobArchive archive) {
         this.facts = facts;
+        this.archive = archive;
         verdicts = facts.verdicts(archive, List.of()).reader();
         advisor = new RerunAdvisor(verdicts, facts.caller());
         jobs = new ResumePlan.JobLookup(
@@ -125,6 +133,41 @@ public final class ChainRunExplainer {
                         .flatMap(job -> facts.jobs().apply(job).stream())
                         .map(job -> verdicts.of(job, run));
         return verdicts.changedDays(work).stream().findFirst();
+    }
+
+    /** Why a step with {@code for_each} has failed before it had items; empty for any other step. */
+    public Optional<String> listProblem(ChainStep step) {
+        return runWithBadList(step)
+                .map(run -> step.needs().stream().allMatch(need -> facts.isVisible(need.job()))
+                        ? archive.firstLine(run)
+                        : "its list is missing or not valid");
+    }
+
+    private Optional<Execution> runWithBadList(ChainStep step) {
+        return step.run()
+                .filter(any -> step.state() == StepState.FAILED
+                        && step.status().items().isEmpty()
+                        && step.reason().code().isEmpty()
+                        && listSource(step).isPresent())
+                .flatMap(own -> archive.executions(step.job()).stream()
+                        .filter(run -> run.group() == own.group()
+                                && CompositeRun.ITEMS.matches(run)
+                                && run.termination().isAnyOf(Termination.Reason.NOT_STARTED))
+                        .findFirst());
+    }
+
+    private Optional<JobName> listSource(ChainStep step) {
+        return jobs.of(step)
+                .flatMap(job -> job.definition().get(JobFields.FOR_EACH))
+                .map(ForEach::job);
+    }
+
+    /** The visible parent whose stored result has made this step fail, and would do so again in a plain resume. */
+    public Optional<JobName> parentToRepeat(ChainStep step) {
+        Stream<JobName> parents = step.reason().code().equals(StepReason.MISSING_KEY)
+                ? step.reason().parents().stream()
+                : runWithBadList(step).flatMap(any -> listSource(step)).stream();
+        return parents.filter(facts::isVisible).findFirst();
     }
 
     public RerunAdvisor advisor() {

@@ -11,12 +11,16 @@ import static io.dkron.core.situation.SituationState.SUCCESS;
 import static io.dkron.core.situation.SituationState.UNKNOWN;
 import static io.dkron.core.situation.SituationState.UNTRIGGERED;
 
+import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.execution.CompositeRun;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.Lineage;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.queue.QueueSnapshot;
 import io.dkron.core.store.StoreException;
 import java.time.Instant;
@@ -26,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The situations of jobs, as one caller may see them at one moment. For one request. */
@@ -34,11 +39,15 @@ public final class SituationReader {
     private static final Set<String> SIDE_NOTES =
             Set.of(StepExplainer.NOT_NEEDED, StepReason.PERIOD_JOINED, BackfillExplainer.CODE, StallExplainer.STALLED);
 
+    private static final String STEPS = "steps";
+    private static final int MAX_HOLDING_STEPS = 10;
+
     private final JobFacts facts;
     private final TimeFormatter times;
     private final WaitExplainer waits;
     private final OutcomeExplainer outcomes;
-    private final StepExplainer steps;
+    private final StepExplainer briefSteps;
+    private final StepExplainer detailedSteps;
     private final NextRunExplainer next;
     private final ScheduleExplainer schedules;
     private final BackfillExplainer backfills;
@@ -58,7 +67,8 @@ public final class SituationReader {
         times = new TimeFormatter(facts);
         waits = new WaitExplainer(facts, times, archive, queue, items);
         outcomes = new OutcomeExplainer(facts, times);
-        steps = new StepExplainer(facts, times, waits, archive);
+        briefSteps = new StepExplainer(facts, times, waits, archive, false);
+        detailedSteps = new StepExplainer(facts, times, waits, archive, true);
         schedules = new ScheduleExplainer(facts, times, archive);
         backfills = new BackfillExplainer(facts, times);
         next = new NextRunExplainer(facts, times);
@@ -68,17 +78,19 @@ public final class SituationReader {
     }
 
     public Situation of(Job job) {
-        return of(job, reasons(job));
+        return of(job, reasons(job), briefSteps);
     }
 
     /** As {@link #of}, with causes that are too costly for a list of jobs. */
     public Situation inDetail(Job job) {
-        List<SituationReason> reasons = new KubernetesExplainer(archive).addCauses(job, reasons(job));
+        List<SituationReason> reasons =
+                new ArrayList<>(new KubernetesExplainer(archive).addCauses(job, reasons(job, detailedSteps)));
+        reasons.addAll(1, ofOpenChainRuns(job));
         try {
-            return of(job, withGaps(job, reasons, gaps -> gaps.ofRecentPeriods(job)));
+            return of(job, withGaps(job, reasons, gaps -> gaps.ofRecentPeriods(job)), detailedSteps);
         } catch (StoreException e) {
             archive.unavailable(e);
-            return of(job, reasons); // still true, only without these causes
+            return of(job, reasons, detailedSteps); // still true, only without these causes
         }
     }
 
@@ -96,12 +108,15 @@ public final class SituationReader {
         return all;
     }
 
-    private Situation of(Job job, List<SituationReason> reasons) {
+    private Situation of(Job job, List<SituationReason> reasons, StepExplainer steps) {
         Optional<Instant> nextRun = upcoming(job, 1).stream().findFirst();
         return new Situation(
                 job.name(),
                 orphans.addedTo(
-                        reasons.stream().map(reason -> withChain(job, reason)).toList(), job.definition()),
+                        reasons.stream()
+                                .map(reason -> withChain(job, reason, steps))
+                                .toList(),
+                        job.definition()),
                 times.zone(job),
                 facts.scheduleDescription(job),
                 nextRun,
@@ -131,10 +146,19 @@ public final class SituationReader {
 
     /** Never empty. What goes on now comes first, then what stops the job, then its past. */
     public List<SituationReason> reasons(Job job) {
+        return reasons(job, briefSteps);
+    }
+
+    private List<SituationReason> reasons(Job job, StepExplainer steps) {
         List<SituationReason> reasons = new ArrayList<>();
         outcomes.ofQuarantine(job).ifPresent(reasons::add);
         reasons.addAll(waits.ofUnended(job, waits.unsettled(job)));
-        reasons.addAll(items(job));
+        if (job.definition().isHead()
+                && job.state().status() == JobStatus.RUNNING
+                && waits.unsettled(job).isEmpty()) {
+            reasons.add(new SituationReason(RUNNING, "Running its steps."));
+        }
+        reasons.addAll(items(job, waits.unsettled(job)));
         StallExplainer stalls = new StallExplainer(facts);
         stalls.ofOverdue(job, waits.unsettled(job)).forEach(reasons::add);
         reasons.addAll(waits.ofQueued(waits.queued(job)));
@@ -142,7 +166,7 @@ public final class SituationReader {
 
         reasons.addAll(outcomes.ofInactivity(job));
         reasons.addAll(tasks.reasons(job));
-        reasons.addAll(past(job));
+        reasons.addAll(past(job, steps));
         reasons.replaceAll(reason -> lost.withBlocker(reason, waits.unsettled(job)));
         lost.ofLost(job, waits.unsettled(job)).ifPresent(reasons::add);
         stalls.ofMissingTarget(job).ifPresent(reasons::add);
@@ -154,9 +178,51 @@ public final class SituationReader {
         return reasons;
     }
 
+    /** The run of a head ends at once, so only the jobs below it tell what its open chain runs are waiting for. */
+    private List<SituationReason> ofOpenChainRuns(Job head) {
+        if (!head.definition().isHead()) {
+            return List.of();
+        }
+        return Lineage.reachable(facts.dependents().apply(head.name()), facts.dependents()::apply).stream()
+                .flatMap(name -> facts.jobs().apply(name).stream())
+                .flatMap(step -> holdOf(step, head).stream())
+                .distinct()
+                .limit(MAX_HOLDING_STEPS)
+                .toList();
+    }
+
+    /** Empty unless the step has a run in a chain run of that head. What waits counts before what runs. */
+    private Optional<SituationReason> holdOf(Job step, Job head) {
+        Predicate<RunInput> isOwn = input -> !input.chain().isEmpty()
+                && (PipelineHead.isStepOf(step.definition(), head.name())
+                        || input.chain()
+                                .startsWith(ChainRunIds.prefixOf(head.state().uid())));
+        List<Execution> runs = waits.unsettled(step).stream()
+                .filter(run -> isOwn.test(run.input()))
+                .toList();
+        List<QueueSnapshot.Item> queued = waits.queued(step).stream()
+                .filter(item -> isOwn.test(item.run().run().input()))
+                .toList();
+        String opening = "Its chain run is still open, and waits for " + facts.name(step.name()) + ".";
+        return Stream.of(
+                        lost.ofLost(step, runs).stream().toList(),
+                        items(step, runs),
+                        waits.ofUnended(step, runs),
+                        waits.ofQueued(queued))
+                .flatMap(List::stream)
+                .min(Comparator.comparing(reason -> reason.state() == RUNNING))
+                .map(own -> facts.isVisible(step.name())
+                        ? new SituationReason(
+                                        own.state() == RUNNING ? RUNNING : SituationState.WAITING,
+                                        STEPS,
+                                        opening + " " + own.message())
+                                .with("jobs", facts.visible(List.of(step.name())))
+                                .withAdvice("See more: dkron job explain " + MessageText.argument(step.name()))
+                        : new SituationReason(RUNNING, STEPS, opening));
+    }
+
     /** Of the step's oldest run, and of its newest, whose items wait longest. */
-    private List<SituationReason> items(Job job) {
-        List<Execution> unsettled = waits.unsettled(job);
+    private List<SituationReason> items(Job job, List<Execution> unsettled) {
         List<Execution> runs = unsettled.isEmpty()
                 ? unsettled
                 : unsettled.stream().filter(CompositeRun.ITEMS::matches).toList();
@@ -166,7 +232,7 @@ public final class SituationReader {
                     : Stream.of(runs.getFirst(), runs.getLast())
                             .distinct()
                             .flatMap(run -> archive.items(run).stream())
-                            .map(items -> tasks.ofItems(job, items, unsettled))
+                            .map(items -> tasks.ofItems(job, items, waits.unsettled(job)))
                             .toList();
         } catch (StoreException e) {
             archive.unavailable(e);
@@ -188,12 +254,12 @@ public final class SituationReader {
     }
 
     /** A success is left out once a later run did not happen, so that no filter or count shows the job as healthy. */
-    private List<SituationReason> past(Job job) {
+    private List<SituationReason> past(Job job, StepExplainer steps) {
         Optional<SituationReason> miss = OutcomeExplainer.openMiss(job)
                 .filter(open -> open.reason() != MissedFirings.Reason.SUSPENDED
                         || facts.suspensionsOf(job).isEmpty())
                 .map(open -> outcomes.ofMiss(job, open));
-        Optional<SituationReason> step = step(job);
+        Optional<SituationReason> step = step(job, steps);
         if (miss.isPresent() && step.filter(its -> its.state() == SKIPPED).isPresent()) { // two records of one skip
             miss = Optional.of(miss.get().withDetailsOf(step.get()));
             step = Optional.empty();
@@ -228,7 +294,7 @@ public final class SituationReader {
         return reason.state() == SituationState.EXCLUDED || SIDE_NOTES.contains(reason.code());
     }
 
-    private Optional<SituationReason> step(Job job) {
+    private Optional<SituationReason> step(Job job, StepExplainer steps) {
         try {
             return steps.ofFollower(job);
         } catch (StoreException e) {
@@ -238,7 +304,7 @@ public final class SituationReader {
         }
     }
 
-    private SituationReason withChain(Job job, SituationReason reason) {
+    private SituationReason withChain(Job job, SituationReason reason, StepExplainer steps) {
         try {
             return Set.of(FAILED, PARTIALLY_FAILED, CANCELLED).contains(reason.state())
                     ? steps.withCurrentChain(job, reason)
@@ -259,7 +325,7 @@ public final class SituationReader {
                         facts,
                         times,
                         waits,
-                        steps,
+                        detailedSteps,
                         archive,
                         facts.verdicts(archive, waits.queued(job)).reader())
                 .explain(job, at);

@@ -20,8 +20,10 @@ import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.Need;
 import io.dkron.core.queue.DropReason;
 import io.dkron.core.time.Nanos;
+import io.dkron.core.verdict.ChangedDay;
 import io.dkron.core.verdict.VerdictState;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -43,8 +45,11 @@ final class StepExplainer {
     private final MissedParentExplainer misses;
     private final ChainRunExplainer resumes;
     private final JobArchive archive;
+    private final boolean isDetailed;
 
-    StepExplainer(JobFacts facts, TimeFormatter times, WaitExplainer waits, JobArchive archive) {
+    /** @param isDetailed whether it reads what is too costly for a list of jobs */
+    StepExplainer(JobFacts facts, TimeFormatter times, WaitExplainer waits, JobArchive archive, boolean isDetailed) {
+        this.isDetailed = isDetailed;
         this.facts = facts;
         this.times = times;
         this.archive = archive;
@@ -172,8 +177,12 @@ final class StepExplainer {
     /** @param chain the newest one for its instant */
     SituationReason withChain(Job job, ChainRunSteps chain, SituationReason reason) {
         ChainRun run = chain.run();
-        SituationReason linked = reason.with("chain_run", run.id());
         Optional<ChainStep> own = chain.stepOf(job);
+        SituationReason linked = own.filter(any -> isDetailed)
+                .flatMap(resumes::listProblem)
+                .map(problem -> reason.followedBy("It did not start: " + problem + "."))
+                .orElse(reason)
+                .with("chain_run", run.id());
         if (own.filter(step -> step.status().isTolerated()).isPresent()) {
             return new SituationReason(linked.state(), StepReason.TOLERATED, linked.message(), linked.details())
                     .followedBy("The failure is tolerated (allow_failure).");
@@ -181,11 +190,13 @@ final class StepExplainer {
         if (Set.of(SUCCESS, WAITING).contains(reason.state()) || reason.code().equals(NOT_NEEDED)) {
             return linked;
         }
+        Optional<ChangedDay> changed = changedDay(chain);
+        if (changed.isPresent()) {
+            return linked.withAdvice("Its day has changed: " + resumes.advisor().describe(changed.get()));
+        }
         String command = "dkron chain resume " + run.id()
-                + own.filter(step -> step.reason().code().equals(StepReason.MISSING_KEY)).stream()
-                        .flatMap(step -> facts.visible(step.reason().parents()).stream())
+                + own.flatMap(resumes::parentToRepeat)
                         .map(parent -> " --from " + parent)
-                        .findFirst()
                         .orElse("");
         if (own.filter(step -> resumes.resumeReaches(run, chain.steps(), step)).isPresent()) {
             return linked.with("resumable", true).withAdvice("Once the cause is fixed: " + command);
@@ -194,6 +205,15 @@ final class StepExplainer {
         return suspended.isEmpty()
                 ? linked
                 : linked.withAdvice("Once " + facts.names(suspended) + " is no longer suspended: " + command);
+    }
+
+    /** A plain resume is refused then. That takes the verdicts, so a list asks only if a step gives it cause. */
+    private Optional<ChangedDay> changedDay(ChainRunSteps chain) {
+        Collection<ChainStep> steps = chain.steps().values();
+        return isDetailed
+                        || steps.stream().anyMatch(step -> step.reason().code().equals(StepReason.WORKSPACE_GONE))
+                ? resumes.changedDay(chain.run(), steps)
+                : Optional.empty();
     }
 
     /** Empty if the job has a run in this chain run, or takes no part in it. */

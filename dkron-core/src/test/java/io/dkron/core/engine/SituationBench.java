@@ -11,6 +11,8 @@ import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.ResultValues;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
@@ -160,6 +162,25 @@ public final class SituationBench {
         finish(ExecutionState.FAILED, jobs);
     }
 
+    /** Its node finds the workspace of its oldest execution gone. */
+    public void loseWorkspace(String job) {
+        RunOrder order = days.chains.take(job);
+        RunReport report = new RunReport(
+                order.id(),
+                order.key(),
+                order.job(),
+                ExecutionState.FAILED,
+                bench.now,
+                bench.now,
+                "gone",
+                OutputTail.EMPTY,
+                "",
+                Termination.of(Termination.Reason.NOT_STARTED),
+                ResultValues.NONE,
+                RunDetails.NONE.withWorkspaceGone());
+        bench.step(new Event.Reported(bench.now, order.key().node(), List.of(report)));
+    }
+
     public void cancel(String job) {
         done(days.runs.cancel(job, false, false));
     }
@@ -227,6 +248,11 @@ public final class SituationBench {
 
     public List<SituationReason> reasons(String job) {
         return situation(job).reasons();
+    }
+
+    /** As {@code job explain} gives them. */
+    public List<SituationReason> reasonsInDetail(String job) {
+        return reader.situations(caller).inDetail(bench.job(job)).reasons();
     }
 
     public List<SituationReason> reasonsAt(String job, Instant at) {

@@ -7,11 +7,14 @@ import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.engine.SituationBench;
+import io.dkron.core.job.JobName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Explanations of steps with {@code for_each}, and of pipelines that take tasks. */
 class CompositeRunExplanationTest {
@@ -146,5 +149,81 @@ class CompositeRunExplanationTest {
 
         assertThat(bench.explain("p-load")).startsWith("not_reached:").endsWith("p-fetch failed.");
         assertThat(ChainRunIds.prefixIn(task.id())).isNotEqualTo(ChainRunIds.prefixIn(day.id()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"other,[1],is missing", "list,7,must be a JSON array"})
+    void aBadListIsNamedAndResumedFromItsParent(String key, String value, String problem) {
+        bench.save("find");
+        saveEach();
+        bench.run("find");
+        bench.succeedWith("find", Map.of(key, value));
+        ChainRunSteps chain = bench.newestChainRun();
+
+        SituationReason reason = bench.reasonsInDetail("each").getFirst();
+        assertThat(reason.message()).contains("the list list in the result of find", problem);
+        assertThat(reason.details())
+                .containsEntry(
+                        "advice",
+                        "Once the cause is fixed: dkron chain resume "
+                                + chain.run().id() + " --from find");
+
+        bench.readAs("read:each");
+        assertThat(bench.chainRunExplainer().listProblem(chain.steps().get(new JobName("each"))))
+                .contains("its list is missing or not valid");
+    }
+
+    @Test
+    void aHeadNamesWhatHoldsItsOpenChainRun() {
+        savePipeline();
+        bench.run("p");
+        bench.succeed("p-fetch", "p-load");
+        String each = OWNED + ",'parent_job':'p-fetch','for_each':{'job':'p-fetch','key':'list'}," + ONE_AT_ONCE;
+        bench.save("p-load", each);
+        bench.run("p");
+        bench.succeedWith("p-fetch", Map.of("list", "[1,2]"));
+        bench.save("p-load", each, "'disabled':true");
+        bench.succeed("p-load");
+
+        assertThat(bench.explain("p")).isEqualTo("running: Running its steps.");
+        assertThat(bench.reasonsInDetail("p"))
+                .extracting(SituationReason::message)
+                .contains("Its chain run is still open, and waits for p-load. "
+                        + "Items: 1 of 2 succeeded, 1 waiting: the job is disabled.");
+
+        bench.readAs("read:p");
+        assertThat(bench.reasonsInDetail("p").toString())
+                .contains("waits for another job.")
+                .doesNotContain("p-load", "Items");
+    }
+
+    @Test
+    void aLostWorkspaceGetsTheAdviceForAChangedDay() {
+        savePipeline();
+        bench.run("p");
+        bench.loseWorkspace("p-fetch");
+
+        for (String step : List.of("p-fetch", "p-load")) {
+            assertThat(List.of(bench.reasons(step), bench.reasonsInDetail(step)))
+                    .allSatisfy(reasons -> assertThat(reasons.getFirst().details())
+                            .doesNotContainKey("resumable")
+                            .extractingByKey("advice")
+                            .asString()
+                            .contains("its workspace no longer exists", "dkron chain repair p ", "--start p"));
+        }
+    }
+
+    @Test
+    void anyOtherChangeOfTheDayIsToldInDetail() {
+        savePipeline();
+        bench.run("p");
+        bench.fail("p-fetch");
+        bench.delete("p-load");
+
+        assertThat(bench.reasonsInDetail("p-fetch").getFirst().details())
+                .doesNotContainKey("resumable")
+                .extractingByKey("advice")
+                .asString()
+                .startsWith("Its day has changed: a step that it had was renamed or removed");
     }
 }

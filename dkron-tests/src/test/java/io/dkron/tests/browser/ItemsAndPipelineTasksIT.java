@@ -133,6 +133,30 @@ class ItemsAndPipelineTasksIT {
     }
 
     @Test
+    void aBadListAndAnItemThatTimedOutSayWhy() throws IOException {
+        save(Api.parse("{\"name\":\"tiles\",\"schedule\":\"@manually\",\"executor\":\"pipeline\"}"), "{}");
+        Path list = Files.writeString(files.resolve("list"), "other=[1]\n");
+        save(Api.shell("tiles-find", "", "cat " + list + " >> $DKRON_RESULT"), "{'parent_job':'tiles'}");
+        save(
+                Api.shell("tiles-convert", "", "sleep 600"),
+                "{'parent_job':'tiles-find','for_each':{'job':'tiles-find','key':'list'},'timeout':'1s'}");
+        String problem = "the list list in the result of tiles-find is missing";
+
+        String output = dkron("job", "run", "tiles").output();
+        String id = chainRun().path("id").asText();
+        Assertions.assertThat(output).contains(problem, "dkron chain resume " + id + " --from tiles-find");
+        Assertions.assertThat(dkron("chain", "items", id, "tiles-convert").output())
+                .contains(problem);
+
+        Files.writeString(list, "list=[1]\n");
+        dkron("chain", "resume", id, "--from", "tiles-find");
+        Assertions.assertThat(items().findValuesAsText("error"))
+                .singleElement()
+                .asString()
+                .startsWith("timeout");
+    }
+
+    @Test
     void aTaskAndItsChainRunLinkToEachOtherAndLeaveNoDayUndone() throws IOException {
         savePipeline("{'tasks':{}}");
         api.post("/v1/jobs/tiles/tasks", "[{\"key\":\"order-17\"}]");

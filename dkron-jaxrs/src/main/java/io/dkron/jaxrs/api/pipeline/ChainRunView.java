@@ -215,7 +215,9 @@ final class ChainRunView {
     }
 
     private boolean isHead(JobName job) {
-        return jobs.apply(job).filter(found -> found.job().definition().isHead()).isPresent();
+        return jobs.apply(job)
+                .filter(found -> found.job().definition().isHead())
+                .isPresent();
     }
 
     void write(JsonOut json, StepWaits waits) {
@@ -285,6 +287,10 @@ final class ChainRunView {
                         .filter(any -> explainer.failedBeforeCancel(step)))
                 .or(() -> message(step, state, reason, names(parents)))
                 .ifPresent(text -> json.text("message", text));
+        explainer
+                .parentToRepeat(step)
+                .filter(parent -> !run.isForTask() && mayName(parent))
+                .ifPresent(parent -> json.text("resume_from", parent.value()));
         ItemsView.counts(step.status(), waits.items(step))
                 .ifPresent(items -> json.name("items").value(items));
         step.workspace()
@@ -327,7 +333,8 @@ final class ChainRunView {
 
     private Optional<String> message(ChainStep step, StepState state, StepReason reason, String parents) {
         if (step.status().isTolerated()) {
-            return Optional.of(StepReason.of(StepReason.TOLERATED).describe(parents));
+            return Optional.of(StepReason.of(StepReason.TOLERATED).describe(parents)
+                    + explainer.listProblem(step).map(": "::concat).orElse(""));
         } else if (state == StepState.QUEUED) {
             return Optional.of("waits in the queue");
         } else if (state == StepState.UNKNOWN) {
@@ -335,6 +342,8 @@ final class ChainRunView {
         } else if (state == StepState.DEFERRED && reason.code().equals(StepReason.PARENTS)) {
             return Optional.of("waits for " + parents + ", and is decided in another chain run");
         }
-        return Optional.of(reason.visibleTo(this::mayName).describe(parents)).filter(text -> !text.isEmpty());
+        return Optional.of(reason.visibleTo(this::mayName).describe(parents))
+                .filter(text -> !text.isEmpty())
+                .or(() -> explainer.listProblem(step));
     }
 }

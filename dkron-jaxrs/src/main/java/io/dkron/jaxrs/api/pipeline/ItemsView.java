@@ -101,8 +101,10 @@ record ItemsView(String chain, ChainStep step, Optional<ItemProgress> progress, 
         progress.map(items -> items.started().get(index))
                 .filter(item -> item.state() != TaskState.SUCCESS)
                 .flatMap(item -> item.attempts().last())
-                .flatMap(result -> result.error().lines().findFirst())
-                .or(() -> broken.map(executions::firstLine))
+                .map(result -> result.termination()
+                        .describe(result.error().lines().findFirst().orElse("")))
+                .or(() -> broken.map(run -> run.termination().describe(executions.firstLine(run))))
+                .filter(error -> !error.isEmpty())
                 .ifPresent(error -> json.put("error", error));
         attempt.ifPresent(run -> json.put("execution", run.id().toString()));
         return json;

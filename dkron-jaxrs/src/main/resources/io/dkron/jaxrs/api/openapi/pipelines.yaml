@@ -408,7 +408,7 @@ components:
           type: string
           enum: [scheduled, running, lost, success, failed, cancelled, undone]
           description: undone if the step has ended, and the item never started or its execution is no longer kept
-        error: {type: string, description: 'of its last failed attempt, until it has succeeded'}
+        error: {type: string, description: 'of its last failed attempt, until it has succeeded. It begins with timeout or memory-limit if that ended the attempt'}
         execution: {type: string, description: 'its last attempt, while that is kept'}
 
     VerdictState:
@@ -499,7 +499,8 @@ components:
                 type: array
                 items: {type: string}
                 description: the parents because of which it was not reached
-              message: {type: string, description: the reason in words}
+              message: {type: string, description: 'the reason in words, or what is wrong with the list of a step with for_each'}
+              resume_from: {type: string, description: 'the parent whose result has made it fail, so that a resume has to start there'}
               group:
                 type: integer
                 format: int64
