@@ -8,12 +8,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.job.PipelineHead;
 import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Command;
+import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.SharedServer;
 import io.dkron.tests.support.Workbench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -98,5 +101,20 @@ class WorkspaceIT {
                                 .findValuesAsText("reason"))
                         .containsExactly("workspace-gone"));
         assertThat(resume("ws-gone").status()).isEqualTo(409);
+
+        String advice = api.get("/v1/jobs/ws-gone-read/explain")
+                .json()
+                .at("/reasons/0/advice")
+                .asText();
+        saveStep("ws-gone", "read", "ws-gone-write", "cat \"$DKRON_WORKSPACE/a\"");
+        Command.Outcome repair = Command.attempt(Stream.concat(
+                        Stream.of(
+                                "env",
+                                "DKRON_ADDR=" + SharedServer.get().url(),
+                                Distribution.home().resolve("bin/dkron").toString()),
+                        Stream.of(advice.replaceFirst(".*: dkron ", "").split(" ")))
+                .toArray(String[]::new));
+        assertThat(repair.exit()).as(repair.output()).isZero();
+        assertThat(api.executions("ws-gone-write")).hasSize(2);
     }
 }
