@@ -39,7 +39,9 @@ class StepFeaturesTest extends CommandTest {
     void everyStepWithFilesGetsTheWorkspaceUnlessItDeclines() {
         applyTwice("""
                 workspace: true
+                on_failure: tell
                 steps:
+                  - {name: tell, run: x}
                   - {name: a, run: x}
                   - {name: b, run: x, workspace: false}
                   - {name: c, executor: http, executor_config: {method: GET, url: "http://localhost/"}}

@@ -25,7 +25,7 @@ import java.util.function.BiConsumer;
 /**
  * The records that a backup becomes in one store. Creating the plan checks all of them against that store's limits and
  * the memory, so that a restore does not fail halfway. Records are copied unchanged, even damaged ones, except for
- * {@link UnfinishedRuns} and what the {@link ValueFitter} cuts.
+ * {@link UnfinishedRuns}, {@link InterruptedDays} and what the {@link ValueFitter} cuts.
  */
 public final class RestorePlan {
     private final BackupArchive archive;
@@ -35,6 +35,7 @@ public final class RestorePlan {
     private final ValueFitter fitter;
     private final UnfinishedRuns unfinished;
     private final DroppedWorkCounter dropped = new DroppedWorkCounter();
+    private final InterruptedDays interrupted = new InterruptedDays();
     private final Map<String, Long> counts = new HashMap<>();
     private final Map<String, Long> executionsByJob = new HashMap<>();
     private final Set<String> jobs = new HashSet<>();
@@ -80,7 +81,10 @@ public final class RestorePlan {
         if (!scope.isUserData(key)) {
             read(StoredKinds.REMAINING_WORK, key, value).orElse(List.of()).forEach(unfinished::note);
             read(StoredKinds.BACKFILLS, key, value).ifPresent(dropped::note);
-            read(StoredKinds.OPEN_CHAIN_RUNS, key, value).ifPresent(dropped::note);
+            read(StoredKinds.OPEN_CHAIN_RUNS, key, value).ifPresent(run -> {
+                dropped.note(run);
+                interrupted.note(run);
+            });
             return;
         }
         fit(key, value);
@@ -103,6 +107,7 @@ public final class RestorePlan {
 
     private void inspect(Job job) {
         footprint += Footprint.of(job.definition());
+        interrupted.note(job);
         if (TakeoverAttempt.ignores(job, layout, limits)) {
             throw tooLarge("the job " + job.name() + " is too large for this store: make it smaller and take another"
                     + " backup, or choose another backend");
@@ -186,6 +191,10 @@ public final class RestorePlan {
                 .unrecorded()
                 .forEach(run ->
                         fitted.accept(layout.keys().execution(run.job(), run.id()), StoredKinds.EXECUTIONS.write(run)));
+        interrupted
+                .records()
+                .forEach((name, day) ->
+                        fitted.accept(StoredKinds.OUTCOMES.key(layout.keys(), name), StoredKinds.OUTCOMES.write(day)));
         if (!unfinished.deletions().isEmpty()) {
             records.accept(layout.keys().todo(), StoredKinds.REMAINING_WORK.write(unfinished.deletions()));
         }

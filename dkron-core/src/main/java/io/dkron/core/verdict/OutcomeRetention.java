@@ -6,6 +6,7 @@ import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.RetentionLimits;
+import io.dkron.core.outcome.DayRecord;
 import io.dkron.core.outcome.OutcomeEntry;
 import io.dkron.core.outcome.OutcomeRecord;
 import io.dkron.core.outcome.ScheduleChange;
@@ -93,8 +94,14 @@ final class OutcomeRetention {
     void deleteDoneDays() {
         own.days.values().stream()
                 .flatMap(List::stream)
-                .filter(day -> !isUndone(day.unit()))
+                .filter(day -> !isUndone(day.unit()) && !wasInterrupted(day))
                 .forEach(this::delete);
+    }
+
+    /** Whether a restore has left it unknown what became of a step. */
+    private boolean wasInterrupted(DayRecord day) {
+        return verdicts.restoredAt().filter(day.written()::isBefore).isPresent()
+                && verdicts.withAllBelow(job, day.unit()).anyMatch(step -> step.state() == VerdictState.UNKNOWN);
     }
 
     private boolean isUndone(WorkUnit unit) {

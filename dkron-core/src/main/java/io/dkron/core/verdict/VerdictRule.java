@@ -334,14 +334,6 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                         facts.parents().hasUntaken() ? StepReason.WHEN : StepReason.CONDITION));
     }
 
-    /** A restore drops an open chain run without recording its undone steps. A job that is newer may be one of them, renamed. */
-    private boolean mayHaveBeenCutShort(OutcomeRecord run) {
-        return isRestored(run)
-                && !run.isAlone()
-                && facts.restored().filter(job.state().anchor()::isBefore).isEmpty()
-                && facts.chains().apply(run.chain()).isEmpty();
-    }
-
     /** If nothing has happened above since the decision, only an edit can have cut the job off. */
     private boolean wereDeadEndsBefore(OutcomeRecord decision) {
         List<Verdict> deadEnds = facts.parents().deadEnds();
@@ -372,9 +364,6 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                 .anyMatch(run -> run.version() <= facts.horizon()
                         || isRestored(run)
                         || (run.stamp().imported() && !run.isAlone()))) {
-            return verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD);
-        }
-        if (enablers.stream().anyMatch(this::mayHaveBeenCutShort)) {
             return verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD);
         }
         if (facts.parents().hasStale() || sinceCreation.stream().anyMatch(OutcomeRecord::isAlone)) {

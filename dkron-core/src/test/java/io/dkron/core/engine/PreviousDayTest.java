@@ -233,6 +233,22 @@ class PreviousDayTest {
     }
 
     @Test
+    void aDayWhoseStepIsRenamedAfterARestoreHasInterruptedItIsNotDone() {
+        bench.pass(Duration.between(bench.now, PipelineBench.march(2, 2)));
+        bench.step(
+                new Event.PreviousDayDone(bench.now, queued().getFirst().run().id()));
+        pipeline.chains.succeed("p-fetch");
+        bench.orders.clear();
+        new StoreEditor(bench).backUpAndRestore();
+        bench.delete("p-load", false);
+        runs.save("p-store", OWNED, "'parent_job':'p-fetch'");
+
+        until(3);
+
+        assertThat(awaited()).singleElement().asString().startsWith(repairOf(2));
+    }
+
+    @Test
     void aDayWhoseFailedStepIsGoneHoldsTheNext() {
         pipeline.days.failing.add("p-load 03-02");
         until(2);
