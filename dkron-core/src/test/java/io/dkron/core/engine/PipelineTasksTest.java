@@ -162,6 +162,18 @@ class PipelineTasksTest {
     }
 
     @Test
+    void afterABadListTheFirstRetryAsksAndTheSecondMakesANewList() {
+        add("'key':'k'");
+        tiles.find("7");
+
+        retry();
+        assertThat(last().error()).contains("lacks a key or a valid list");
+
+        retry();
+        assertThat(running()).containsExactly("tiles-find k");
+    }
+
+    @Test
     void aTaskWaitsForADisabledStep() {
         tiles.step("publish", "convert", "'disabled':true");
         add("'key':'k'");

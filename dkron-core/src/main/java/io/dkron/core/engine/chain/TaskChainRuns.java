@@ -13,6 +13,7 @@ import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.execution.ItemList;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
@@ -65,9 +66,37 @@ public final class TaskChainRuns {
         OpenChainRun chain = new OpenChainRun(read.run());
         read.steps().forEach(chain::put);
         Set<JobName> again = toRunAgain(read);
-        return undone.stream().anyMatch(step -> isLeftOut(chain, jobs.find(step).orElseThrow(), again))
-                ? Optional.of("today's conditions would leave out an undone step")
+        // What lies below another undone step may get any results, and take any branch.
+        List<JobEntry> first = undone.stream()
+                .map(step -> jobs.find(step).orElseThrow())
+                .filter(entry -> entry.definition().parents().stream().noneMatch(again::contains))
+                .toList();
+        if (first.stream().anyMatch(entry -> isLeftOut(chain, entry))) {
+            return Optional.of("today's conditions would leave out an undone step");
+        }
+        return first.stream().anyMatch(entry -> lacksInput(chain, entry))
+                ? Optional.of("an undone step lacks a key or a valid list in the result of a step above it")
                 : Optional.empty();
+    }
+
+    private boolean lacksInput(OpenChainRun chain, JobEntry entry) {
+        Map<JobName, ParentEnd> ends =
+                ParentLocator.ended(chain, entry.definition().needs());
+        return branchOf(chain, entry, ends).equals(Optional.of(StepReason.MISSING_KEY))
+                || entry.definition()
+                        .get(JobFields.FOR_EACH)
+                        .filter(list -> Optional.ofNullable(ends.get(list.job()))
+                                .map(end -> end.result().get(list.key()))
+                                .filter(text -> ItemList.parse(text).problems().isEmpty())
+                                .isEmpty())
+                        .isPresent();
+    }
+
+    /** The code of the reason for which its {@code when} keeps it from starting. */
+    private Optional<String> branchOf(OpenChainRun chain, JobEntry entry, Map<JobName, ParentEnd> ends) {
+        return new BranchRule(entry.definition(), ends)
+                .whyNot(inputs.inputOf(chain, entry).params())
+                .map(StepReason::code);
     }
 
     /** A step that waits is from a reset that a change of leader has cut short. */
@@ -77,12 +106,9 @@ public final class TaskChainRuns {
                 .toList();
     }
 
-    /** Judges a step whose parents all keep their results. What lies below another undone step may take any branch. */
-    private boolean isLeftOut(OpenChainRun chain, JobEntry entry, Set<JobName> again) {
+    /** Judges a step whose parents all keep their results. */
+    private boolean isLeftOut(OpenChainRun chain, JobEntry entry) {
         JobDefinition job = entry.definition();
-        if (job.parents().stream().anyMatch(again::contains)) {
-            return false;
-        }
         Map<JobName, ParentEnd> ends = ParentLocator.ended(chain, job.needs());
         return WorkerTarget.isRetired(job)
                 || !PipelineHead.isStepOf(job, chain.run().root())
@@ -91,10 +117,7 @@ public final class TaskChainRuns {
                                         .judge(job.get(JobFields.JOIN), Map.of())
                                         .state()
                                 != StepState.READY)
-                || new BranchRule(job, ends)
-                        .whyNot(inputs.inputOf(chain, entry).params())
-                        .filter(why -> why.code().equals(StepReason.WHEN))
-                        .isPresent();
+                || branchOf(chain, entry, ends).equals(Optional.of(StepReason.WHEN));
     }
 
     private Set<JobName> toRunAgain(ChainRunRecords read) {

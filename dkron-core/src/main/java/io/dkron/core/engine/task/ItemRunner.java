@@ -141,7 +141,7 @@ final class ItemRunner implements RunListener {
                 .items()
                 .map(ItemList::parse)
                 .orElseGet(() -> new Problems()
-                        .unless(false, "", "is missing; once that job writes it, resume from there")
+                        .unless(false, "", "is missing; that job has to run again and write it")
                         .orValue(() -> new ItemList(List.of())));
     }
 

@@ -174,14 +174,12 @@ final class ItemStep {
                 + (inherited.isEmpty() ? "" : ", " + inherited.size() + " of them in an earlier run");
         return failed().limit(MAX_LISTED)
                 .map(item -> "\nitem " + indexOf(item) + ": "
-                        + shortened(item.attempts()
-                                .last()
-                                .orElseThrow()
-                                .error()
-                                .lines()
-                                .findFirst()
-                                .orElse("")))
+                        + shortened(errorOf(item.attempts().last().orElseThrow())))
                 .collect(Collectors.joining("", count, failed().count() > MAX_LISTED ? "\n..." : ""));
+    }
+
+    private static String errorOf(TaskResult last) {
+        return last.termination().describe(last.error().lines().findFirst().orElse(""));
     }
 
     private static String shortened(String text) {
