@@ -1,6 +1,7 @@
 package io.dkron.core.verdict;
 
 import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.OutcomePosition;
@@ -9,6 +10,7 @@ import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.execution.Workspace;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
@@ -283,14 +285,21 @@ public record ResumePreparer(VerdictReader verdicts) {
                 .orElseGet(() -> withItemsOfLastRun(step, verdict));
     }
 
-    /** A head brings its workspace, whose place is known to the chain runs in which its steps have run. */
+    /** A head brings its workspace, whose place is in the chain runs of its steps, and in their executions, which outlast a restore. */
     private ChainStep withWorkspace(ChainStep head, Verdict verdict) {
         Job job = verdicts.jobOf(verdict);
         if (!job.definition().isHead()) {
             return head;
         }
         OutcomeIndex index = verdicts.index();
-        return verdicts.withAllBelow(job, verdict.unit())
+        String own = ChainRunIds.workspace(head);
+        Stream<String> ofExecutions = verdicts.source().withDescendants(job.name()).stream()
+                .filter(step -> step.definition().isSet(JobFields.WORKSPACE))
+                .flatMap(step -> index.executions(step).stream())
+                .flatMap(run -> run.input().context().workspace().stream())
+                .filter(workspace -> workspace.id().equals(own))
+                .map(Workspace::place);
+        Stream<String> ofChainRuns = verdicts.withAllBelow(job, verdict.unit())
                 .flatMap(step -> step.runs().stream())
                 .map(OutcomeRecord::chain)
                 .distinct()
@@ -298,8 +307,10 @@ public record ResumePreparer(VerdictReader verdicts) {
                 .flatMap(chain -> index.withSteps(chain).stepOf(job).stream())
                 .filter(other ->
                         other.run().map(ChainStep.Run::group).equals(head.run().map(ChainStep.Run::group)))
-                .flatMap(other -> other.workspace().stream())
+                .flatMap(other -> other.workspace().stream());
+        return ofChainRuns
                 .findFirst()
+                .or(ofExecutions::findFirst)
                 .map(head::withWorkspace)
                 .orElse(head);
     }

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PipelineTasksTest {
     private final TilesBench tiles = new TilesBench();
@@ -171,6 +173,38 @@ class PipelineTasksTest {
 
         retry();
         assertThat(running()).containsExactly("tiles-find k");
+    }
+
+    @Test
+    void aStepThatIsMovedAboveARunningOneIsStillOwed() {
+        tiles.step("send", "publish");
+        bench.pass(Duration.ofSeconds(1));
+        add("'key':'k'");
+        tiles.find("[]");
+        tiles.step("send", "convert");
+        tiles.step("publish", "send");
+        chains.succeed("tiles-publish");
+        assertThat(task().state()).isEqualTo(TaskState.FAILED);
+
+        retry();
+        chains.succeed("tiles-send");
+        chains.succeed("tiles-publish");
+        assertThat(task().state()).isEqualTo(TaskState.SUCCESS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"send", "convert"})
+    void aRetryRunsABlockedStepWhereverItWasMoved(String parentOfPublish) {
+        tiles.step("send", "publish");
+        failAtPublish();
+        tiles.step("send", "convert");
+        tiles.step("publish", parentOfPublish);
+
+        retry();
+        chains.succeed("tiles-send");
+        chains.succeed("tiles-publish");
+
+        assertThat(task().state()).isEqualTo(TaskState.SUCCESS);
     }
 
     @Test

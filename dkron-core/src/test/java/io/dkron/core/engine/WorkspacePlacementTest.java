@@ -9,6 +9,7 @@ import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.Workspace;
+import io.dkron.core.verdict.VerdictState;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -92,6 +93,41 @@ class WorkspacePlacementTest {
             chains.succeed("tiles-" + name);
             chains.fail("tiles-publish", 1);
         }
+    }
+
+    @Test
+    void aRepairAfterARestoreFindsTheSameFolder() {
+        tiles.head(PipelineBench.daily(2));
+        bench.pass(Duration.between(bench.now, PipelineBench.march(2, 2)));
+        String id = variable(chains.order("tiles-find"), "DKRON_WORKSPACE_ID");
+        tiles.find("[]");
+        chains.fail("tiles-publish", 1);
+        new StoreEditor(bench).backUpAndRestore();
+
+        tiles.product
+                .commands(tiles.product.plan(List.of("tiles-publish"), 2, 2, Caller.SYSTEM, VerdictState.UNKNOWN))
+                .forEach(Runnable::run);
+
+        assertThat(variable(chains.order("tiles-publish"), "DKRON_WORKSPACE_ID"))
+                .isEqualTo(id);
+    }
+
+    @Test
+    void aStepThatIsMovedAboveARunningOneIsRunByTheRepair() {
+        tiles.head(PipelineBench.daily(2));
+        tiles.step("send", "publish", WORKSPACE);
+        bench.pass(Duration.between(bench.now, PipelineBench.march(2, 2)));
+        tiles.find("[]");
+        String id = variable(chains.order("tiles-publish"), "DKRON_WORKSPACE_ID");
+        tiles.step("send", "convert", WORKSPACE);
+        tiles.step("publish", "send", WORKSPACE);
+        chains.succeed("tiles-publish");
+
+        tiles.product
+                .commands(tiles.product.plan(List.of("tiles-send", "tiles-publish"), 2, 2, Caller.SYSTEM))
+                .forEach(Runnable::run);
+
+        assertThat(variable(chains.order("tiles-send"), "DKRON_WORKSPACE_ID")).isEqualTo(id);
     }
 
     @Test

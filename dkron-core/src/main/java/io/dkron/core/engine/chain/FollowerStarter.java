@@ -145,7 +145,7 @@ record FollowerStarter(
 
     /**
      * Gives a step to each job that became a follower too late to be judged, and would have started. A resume runs such a step, so a
-     * job gets none if that would repeat work. Call it once all have ended.
+     * new job gets none if that would repeat work. Call it once all have ended.
      */
     void recordAdded(OpenChainRun chain) {
         Jobs jobs = parents.jobs();
@@ -165,12 +165,22 @@ record FollowerStarter(
                                 ParentLocator.ended(chain, entry.definition().needs()))
                         .whyNot(inputs.inputOf(chain, entry).params())
                         .isEmpty())
-                .filter(entry -> new AddedJobRule(chain.steps(), parents.lookup()).isMissing(entry.job()))
+                .filter(entry -> wasMoved(chain, entry)
+                        || new AddedJobRule(chain.steps(), parents.lookup()).isMissing(entry.job()))
                 .toList();
         for (JobEntry entry : added) {
             chains.put(chain, ChainStep.of(entry.job(), StepState.SKIPPED, StepReason.of(StepReason.ADDED)));
             writes.endStep();
         }
+    }
+
+    /** A step that its pipeline had from the start is owed, wherever an edit has put it since. */
+    private static boolean wasMoved(OpenChainRun chain, JobEntry step) {
+        return PipelineHead.nameOf(step.definition())
+                .flatMap(chain::step)
+                .flatMap(ChainStep::run)
+                .filter(head -> step.state().anchor().isBefore(head.startedAt()))
+                .isPresent();
     }
 
     /**

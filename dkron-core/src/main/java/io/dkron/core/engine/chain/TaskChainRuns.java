@@ -124,13 +124,20 @@ public final class TaskChainRuns {
         Set<JobName> steps = stepsToday(read.run());
         Set<JobName> known = read.steps().stream().map(ChainStep::job).collect(Collectors.toSet());
         Set<JobName> again = Lineage.reachable(
-                undone(read).stream().map(ChainStep::job).toList(),
+                Stream.concat(undone(read).stream(), read.steps().stream().filter(TaskChainRuns::wasBlocked))
+                        .map(ChainStep::job)
+                        .toList(),
                 job -> Stream.concat(
                                 jobs.childrenOf(job).stream(),
                                 jobs.parentsOf(job).stream().filter(parent -> !known.contains(parent)))
                         .filter(steps::contains)
                         .toList());
         return new TreeSet<>(again);
+    }
+
+    /** An edit may have moved it away from below the step that kept it from running. */
+    private static boolean wasBlocked(ChainStep step) {
+        return step.state() == StepState.NOT_REACHED && !step.status().isNotNeeded();
     }
 
     private Set<JobName> stepsToday(ChainRun run) {
@@ -155,7 +162,7 @@ public final class TaskChainRuns {
             if (again.contains(job)) {
                 chains.put(chain, waiting.withEarlier(known.flatMap(ChainStep::itemsToContinue)));
             } else if (known.isEmpty()) {
-                chains.put(chain, waiting.notNeeded(StepReason.of(StepReason.CONDITION), 0));
+                chains.put(chain, waiting.notNeeded(StepReason.of(StepReason.ADDED), 0));
             }
             writes.endStep();
         }
