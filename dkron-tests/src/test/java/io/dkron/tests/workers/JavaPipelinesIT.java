@@ -121,7 +121,7 @@ class JavaPipelinesIT {
     private DkronTasks failAtAnItem() {
         DkronTasks tasks = start(new JobRegistry().addAnnotated(new Tiles()), 4);
         tasks.schedule("tiles", "k", new Order("Ulm"));
-        assertThat(awaitTask(tasks, "tiles", "failed").error().orElseThrow()).contains("maps-tiles-convert");
+        assertThat(awaitTask(tasks, "tiles", "failed").error().orElseThrow()).startsWith("steps are undone: failed.");
         assertThat(calls)
                 .containsExactlyInAnyOrder("find k", "convert 10", "convert 11", "convert 12", "alert [convert]");
         assertThat(volume.toFile().list()).hasSize(1);

@@ -24,6 +24,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Need;
 import io.dkron.core.job.PipelineHead;
+import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.queue.DropReason;
 import java.time.Instant;
 import java.util.List;
@@ -95,10 +96,18 @@ record FollowerStarter(
         }
     }
 
-    /** A task starts no job outside its pipeline. */
-    private static boolean takesPart(OpenChainRun chain, JobEntry job) {
-        return !chain.run().isForTask()
-                || PipelineHead.isStepOf(job.definition(), chain.run().root());
+    /** A task starts no job outside its pipeline, and needs no step that a deployment has removed from it. */
+    private boolean takesPart(OpenChainRun chain, JobEntry job) {
+        if (!chain.run().isForTask()) {
+            return true;
+        }
+        JobName head = chain.run().root();
+        boolean removed = WorkerTarget.isRetired(job.definition())
+                && parents.jobs()
+                        .find(head)
+                        .filter(entry -> !WorkerTarget.isRetired(entry.definition()))
+                        .isPresent();
+        return !removed && PipelineHead.isStepOf(job.definition(), head);
     }
 
     /** A step with {@code on_failure} waits for its parents however they end. */
