@@ -2,6 +2,7 @@
 
 import asyncio
 import ctypes
+import fcntl
 import logging
 import multiprocessing
 import os
@@ -10,6 +11,7 @@ import subprocess
 import sys
 import time
 import uuid
+from concurrent.futures import ProcessPoolExecutor
 from datetime import date
 from pathlib import Path
 
@@ -82,10 +84,41 @@ def choosy():
     raise dkron.NoRetryError("hopeless")
 
 
+KEPT = []
+
+
+@app.task(retries=1, retry_delay=0)
+def locks():
+    state = {"file": open("lock", "w")}  # noqa: SIM115 - only the end of the attempt closes it
+    state["cycle"] = state
+    fcntl.flock(state["file"], fcntl.LOCK_EX | fcntl.LOCK_NB)
+    if dkron.current().attempt == 1:
+        KEPT.append(ConnectionError("the other side is away"))  # as a log handler may
+        raise KEPT[-1]
+    return dkron.current().attempt
+
+
+@app.task
+def square(number):
+    return number**2
+
+
+@app.task
+def pooled():
+    with ProcessPoolExecutor(1) as pool:
+        return list(pool.map(square, [3, 4]))
+
+
+@app.task
+def grows(mib):
+    KEPT.append(b"x" * (mib << 20))
+    return os.getpid()
+
+
 @app.task
 def noisy():
     print("printed ü")
-    logging.getLogger("shop").info("logged")
+    logging.getLogger("shop").warning("logged")
     subprocess.run(["sh", "-c", r"printf 'program \377\n' >&2"], check=True)
     await_file("noisy.go")
 

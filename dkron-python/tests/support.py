@@ -55,6 +55,11 @@ class Project:
         self.log = folder / "worker.log"
         self.processes = []
 
+    def write(self, files):
+        for name, text in files.items():
+            (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.folder / name).write_text(text)
+
     def start(self, *arguments, **variables):
         environment = {name: value for name, value in os.environ.items() if not name.startswith("DKRON_")} | {
             "APP": self.name,
@@ -71,8 +76,11 @@ class Project:
         return process
 
     def worker(self, *options, target="functions:app", **variables):
+        return self.start_worker("-m", "dkron", "worker", target, *options, **variables)
+
+    def start_worker(self, *arguments, **variables):
         before = self.workers()
-        process = self.start("-m", "dkron", "worker", target, *options, **variables)
+        process = self.start(*arguments, **variables)
         until(lambda: process.poll() is not None or self.workers() - before)
         return process
 

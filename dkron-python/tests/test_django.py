@@ -1,11 +1,13 @@
 """A Django project on SQLite, with its worker and its web process."""
 
-from support import PATIENCE
+from support import PATIENCE, until
 
 FILES = {
     "site_settings.py": """
-INSTALLED_APPS = ["orders"]
+INSTALLED_APPS = ["orders", "dkron.django"]
+TIME_ZONE = "Pacific/Chatham"
 DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "db.sqlite", "CONN_MAX_AGE": 0}}
+DATABASES["default"]["OPTIONS"] = {"transaction_mode": "IMMEDIATE", "timeout": 100}
 """,
     "scheduler.py": """
 import os
@@ -55,14 +57,24 @@ async def elsewhere(how):
 @app.task
 async def count_async():
     return await sync_to_async(look)()
+
+@app.task
+def forwards():
+    count.schedule(key="forwarded")
+
+@app.job("0 0 3 * * *")
+def tidy(): ...
+
+@app.job("0 0 3 * * *", timezone="UTC")
+def elsewhere_at_three(): ...
 """,
     "web.py": """
-import contextlib, os, django, dkron
+import asyncio, contextlib, os, django, dkron
 os.environ["DJANGO_SETTINGS_MODULE"] = "site_settings"
 django.setup()
 from django.db import connection, transaction
 from orders.models import Order
-from orders.tasks import app, count, count_async, elsewhere, manual, unfinished
+from orders.tasks import app, count, count_async, elsewhere, forwards, manual, tidy, unfinished
 
 def raises(error, call):
     with contextlib.suppress(error):
@@ -78,8 +90,9 @@ with contextlib.suppress(LookupError), transaction.atomic():
 assert raises(dkron.TaskNotFoundError, count.handle("rolled-back").status)
 with transaction.atomic():
     handle = count.schedule(key="committed")
-    assert raises(dkron.TaskNotFoundError, count.handle("committed").status)
-    assert raises(dkron.DkronError, handle.wait)
+    assert count.handle("committed").status().state == "scheduled"
+    for call in (handle.wait, count.handle("committed").wait, tidy.start, lambda: handle.created):
+        assert raises(dkron.DkronError, call)
     Order.objects.create()
 handle.wait(100)
 assert raises(dkron.TaskFailedError, unfinished.delay().wait)
@@ -87,30 +100,80 @@ for each in [manual.delay(False), elsewhere.delay("asyncio"), elsewhere.delay("a
     assert raises(dkron.TaskFailedError, each.wait)
     assert (each.status().attempts, "left a transaction open" in each.status().error) == (1, True)
 transaction.set_autocommit(False)
-with transaction.atomic():
-    assert raises(dkron.DkronError, count.delay)
+dropped = count.delay()
 transaction.rollback()
+by_hand = count.delay()
+assert raises(dkron.DkronError, by_hand.wait)
+transaction.commit()
 transaction.set_autocommit(True)
-assert manual.delay(True).wait(100) == {"value": "1"}
-for each in [handle, count.delay(), count_async.delay(), count_async.delay()]:
-    assert each.wait(100) == {"fresh": "true", "orders": "1"}
+by_hand.wait(100)
+assert raises(dkron.TaskNotFoundError, dropped.status)
+assert manual.delay(True).wait(100) == {"value": 1}
+for each in [handle, count.delay(), count_async.delay(), asyncio.run(count_async.adelay())]:
+    assert asyncio.run(each.await_result(100)) == {"fresh": True, "orders": 1}
 
 with transaction.atomic(), app.inline():
     inline = count.schedule(key="inline")
+    forwards.delay()
     assert inline.created is None
-assert inline.wait()["orders"] == "1"
-assert raises(dkron.TaskNotFoundError, count.handle("inline").status)
+assert inline.wait()["orders"] == 1
+for key in ("inline", "forwarded"):
+    assert raises(dkron.TaskNotFoundError, count.handle(key).status)
 with transaction.atomic(), app.inline() as tasks:
     Order.objects.create()
-    assert tasks.run_job(count_async)["orders"] == "2"
+    assert tasks.run_job(count_async)["orders"] == 2
 """,
 }
 
 
-def test_tasks_are_found_sent_after_the_commit_and_get_fresh_connections(project):
-    (project.folder / "orders").mkdir()
-    for name, text in FILES.items():
-        (project.folder / name).write_text(text)
-    assert project.worker("--slots", "1", target="scheduler:app").poll() is None
+SENDER = """
+import django; django.setup()
+from django.db import transaction
+from orders.tasks import count
+with transaction.atomic():
+    count.schedule(key="{key}", delay="1d")
+"""
+SETTINGS = {"DJANGO_SETTINGS_MODULE": "site_settings"}
+
+
+def set_up(project):
+    project.write(FILES)
+    assert project.start("-m", "django", "migrate", **SETTINGS).wait(PATIENCE) == 0
+    return project.worker("--slots", "1", target="scheduler:app")
+
+
+def test_tasks_are_found_commit_with_their_transaction_and_get_fresh_connections(project):
+    set_up(project)
 
     assert project.start("web.py").wait(PATIENCE) == 0
+
+    jobs = [project.server.call("GET", f"/v1/jobs/{project.name}-{name}") for name in ("tidy", "elsewhere_at_three")]
+    assert [job["timezone"] for job in jobs] == ["Pacific/Chatham", "UTC"]
+
+
+def test_a_worker_or_the_next_sender_delivers_what_a_sender_could_not(project):
+    def send(key, **variables):
+        assert project.start("-c", SENDER.format(key=key), **SETTINGS, **variables).wait(PATIENCE) == 0
+
+    def is_stored(key):
+        return project.server.send("GET", f"/v1/jobs/{project.name}-count/tasks/{key}").status == 200
+
+    worker = set_up(project)
+    send("first", DKRON_SERVERS="http://127.0.0.1:1")
+    until(lambda: is_stored("first"))
+    worker.terminate()
+    assert worker.wait(PATIENCE) == 0
+
+    send("second", DKRON_SERVERS="http://127.0.0.1:1")
+    assert not is_stored("second")
+    send("third")
+
+    assert is_stored("second") and is_stored("third")
+
+
+def test_without_the_outbox_a_transaction_takes_no_task(project):
+    project.write(FILES | {"site_settings.py": FILES["site_settings.py"].replace(', "dkron.django"', "")})
+
+    assert project.start("-c", SENDER.format(key="key"), **SETTINGS).wait(PATIENCE) == 1
+
+    assert 'add "dkron.django" to INSTALLED_APPS' in project.log.read_text()

@@ -1,6 +1,8 @@
 """What a function can do, and what can be done to it, on one worker."""
 
-import json
+import uuid
+from datetime import UTC, date, datetime, time
+from decimal import Decimal
 
 import pytest
 from support import PATIENCE, is_alive, until
@@ -22,15 +24,24 @@ def test_a_payload_becomes_the_arguments(shared, payload, args, kwargs):
 
     result = handle.wait(PATIENCE)
 
-    assert (json.loads(result["args"]), json.loads(result["kwargs"]), result["key"]) == (args, kwargs, handle.key)
+    assert (result["args"], result["kwargs"], result["key"]) == (args, kwargs, handle.key)
+
+
+def test_values_keep_their_types_on_the_way_there_and_back(shared):
+    values = [uuid.UUID(int=7), Decimal("9.90"), datetime(2030, 1, 2, 3, tzinfo=UTC), date(2030, 1, 2), time(3, 4)]
+    values += [False, "false", 1.0, None, {"dkron:uuid": "from a user"}]
+
+    result = shared.app.queue("echo").schedule(values).wait(PATIENCE)
+
+    assert repr(result["args"]) == repr(values)
 
 
 @pytest.mark.parametrize(
     ("kind", "result"),
     [
         ("nothing", {}),
-        ("list", {"value": '[1, "a"]'}),
-        ("typed", {"id": "00000000-0000-0000-0000-000000000001", "day": "2026-01-02", "ok": "true"}),
+        ("list", {"value": [1, "a"]}),
+        ("typed", {"id": uuid.UUID(int=1), "day": date(2026, 1, 2), "ok": True}),
     ],
 )
 def test_what_a_function_returns_is_its_result(shared, kind, result):
@@ -80,9 +91,19 @@ def test_a_function_chooses_its_retry_and_refuses_the_next(shared):
         shared.app.queue("choosy").schedule().wait(PATIENCE)
 
 
+def test_a_failed_attempt_holds_no_lock_at_its_retry(shared):
+    handle = shared.app.queue("locks").schedule()
+
+    assert handle.wait(PATIENCE) == {"value": 2}
+
+
+def test_a_declared_function_runs_in_a_process_pool(shared):
+    assert shared.app.queue("pooled").schedule().wait(PATIENCE) == {"value": [9, 16]}
+
+
 def test_prints_logs_and_programs_appear_while_it_runs(shared):
     handle = shared.app.queue("noisy").schedule()
-    expected = "printed ü\nINFO shop: logged\nprogram \ufffd\n"
+    expected = "printed ü\nlogged\nprogram \ufffd\n"
     execution = until(lambda: shared.executions("noisy"))[0]["id"]
 
     path = f"/v1/jobs/{shared.name}-noisy/executions/{execution}"
@@ -157,7 +178,7 @@ def test_a_program_that_has_detached_itself_ends_with_the_child(shared):
 
 
 def test_a_function_can_terminate_its_own_processes(shared):
-    assert shared.app.queue("terminates").schedule().wait(PATIENCE) == {"program": "-15", "fork": "-15"}
+    assert shared.app.queue("terminates").schedule().wait(PATIENCE) == {"program": -15, "fork": -15}
 
 
 def test_a_pipeline_takes_its_branch_and_knows_its_instant(shared):

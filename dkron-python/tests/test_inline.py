@@ -3,7 +3,7 @@
 import asyncio
 import contextlib
 import functools
-from datetime import UTC, datetime, timedelta, timezone
+from datetime import UTC, date, datetime, timedelta, timezone
 
 import pytest
 
@@ -73,8 +73,8 @@ def test_a_declaration_that_cannot_work_is_refused_at_once(app):
 @pytest.mark.parametrize(
     ("payload", "options", "message"),
     [
-        ({"order": datetime.now()}, {}, "plain JSON"),
-        ({"order": float("inf")}, {}, "plain JSON"),
+        ({"order": {1, 2}}, {}, "type set has no form"),
+        ({"order": float("inf")}, {}, "a payload takes JSON's types"),
         ({"order": "x" * 70_000}, {}, "the limit is"),
         ({"oder": 1}, {}, "do not fit"),
         ([1], {"key": "a/b"}, "the key of a task"),
@@ -104,7 +104,7 @@ def test_delay_names_the_arguments_where_it_can(app):
         handles = [direct.delay((1, 2)), decorated.delay(1), decorated.delay(1, copies=2)]
         payloads = [handle.wait()["value"] for handle in handles]
 
-    assert payloads == ['[{"order": [1, 2]}]', "[[1]]", '[{"order": 1, "copies": 2}]']
+    assert payloads == [[{"order": [1, 2]}], [[1]], [{"order": 1, "copies": 2}]]
 
 
 def test_a_function_can_name_types_that_only_the_type_checker_imports(app):
@@ -174,12 +174,39 @@ def test_a_job_runs_inline_with_the_given_instant_parameters_and_parents(app):
 
     with app.inline() as inline:
         at = datetime(2026, 1, 2, 20, tzinfo=UTC)
-        result = inline.run_job(report, at=at, params={"dry": True}, parents={"find": {"n": "1"}})
+        result = inline.run_job(report, at=at, params={"dry": True}, parents={"find": {"n": 1}})
 
-    assert result == {"day": "2026-01-03", "limit": "5", "dry": "true", "n": "1"}
+    assert result == {"day": date(2026, 1, 3), "limit": "5", "dry": "true", "n": 1}
 
 
-@pytest.mark.parametrize("value", [{"a-b": 1}, {"a": 1, "A": 2}, "\0", "\ud800", object(), ["x"] * 10_000])
+def test_only_a_parent_has_a_result_to_ask_for(app):
+    @app.job(parent_job="find")
+    def report():
+        assert dkron.current().parent_result("find") == {}
+        dkron.current().parent_result("fnid")
+
+    with app.inline() as inline, pytest.raises(LookupError, match="shop-fnid is no parent of shop-report"):
+        inline.run_job(report)
+
+
+def test_one_variable_runs_every_task_inline_whatever_keys_came_before(app, monkeypatch):
+    ran = []
+    remind = app.task(name="remind")(lambda order: ran.append(order))
+    monkeypatch.setenv("DKRON_INLINE", "true")
+
+    remind.schedule([1], key="same")
+    asyncio.run(remind.aschedule([2], key="same"))
+    asyncio.run(remind.adelay(3))
+
+    assert ran == [1, 2, 3]
+    monkeypatch.setenv("DKRON_INLINE", "ture")
+    with pytest.raises(ValueError, match="DKRON_INLINE: must be true or false"):
+        remind.delay(4)
+
+
+@pytest.mark.parametrize(
+    "value", [{"a-b": 1}, {"_type_a": ""}, {"a": 1, "A": 2}, "\0", "\ud800", object(), ["x"] * 10_000]
+)
 def test_an_invalid_result_fails_a_job_without_a_retry(app, value):
     calls = []
 

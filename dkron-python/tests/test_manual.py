@@ -1,5 +1,7 @@
-"""The manual's first example, with the package as pip installs it."""
+"""The package as pip installs it, and the manual's first example."""
 
+import ast
+import graphlib
 import re
 import subprocess
 import sys
@@ -18,5 +20,22 @@ def test_the_first_example_runs_from_an_installed_package(project):
 
     assert project.start("-c", caller, PYTHONPATH=str(site)).wait(PATIENCE) == 0
 
-    assert (site / "dkron/py.typed").exists()
+    assert (site / "dkron/py.typed").exists() and (site / "dkron/django/migrations/0001_initial.py").exists()
     assert re.search(r"# (\{.*})", caller)[1] in project.log.read_text()
+
+
+def test_no_module_imports_itself_through_others():
+    """Imports within functions, and those for the type checker, count too."""
+    files = {}
+    for file in (PACKAGE / "src").rglob("*.py"):
+        files[".".join(file.relative_to(PACKAGE / "src").with_suffix("").parts).removesuffix(".__init__")] = file
+    imports = {module: set() for module in files}
+    for module, file in files.items():
+        for node in ast.walk(ast.parse(file.read_text())):
+            if isinstance(node, ast.Import):
+                imports[module] |= {each.name for each in node.names}
+            elif isinstance(node, ast.ImportFrom):
+                imports[module] |= {node.module, *(f"{node.module}.{each.name}" for each in node.names)}
+
+    assert "dkron._app" in imports["dkron"]
+    graphlib.TopologicalSorter(imports).prepare()

@@ -1,5 +1,6 @@
 """Adding, replacing and cancelling tasks."""
 
+import asyncio
 import json
 from datetime import UTC, datetime, timedelta
 
@@ -20,8 +21,8 @@ def test_a_known_key_changes_nothing_unless_it_is_replaced(shared):
     again = queue.schedule(["second"], key="known")
     assert (first.created, again.created, again.status().state) == (True, False, "scheduled")
 
-    assert queue.schedule(["third"], key="known", replace=True).wait(PATIENCE)["args"] == '["third"]'
-    assert queue.schedule(["fourth"], key="known", replace=True).wait(PATIENCE)["args"] == '["fourth"]'
+    assert queue.schedule(["third"], key="known", replace=True).wait(PATIENCE)["args"] == ["third"]
+    assert queue.schedule(["fourth"], key="known", replace=True).wait(PATIENCE)["args"] == ["fourth"]
     queue.cancel("known")
     assert first.status().state == "success"
 
@@ -36,6 +37,19 @@ def test_a_cancelled_or_unknown_task_ends_the_wait(shared):
         handle.wait()
     with pytest.raises(dkron.TaskNotFoundError):
         queue.handle("never").wait()
+
+
+def test_adding_waiting_and_cancelling_can_be_awaited(shared):
+    queue = shared.app.queue("echo")
+
+    async def caller():
+        now, later = await asyncio.gather(queue.aschedule([1]), queue.aschedule(delay="1d"))
+        with pytest.raises(dkron.WaitTimeoutError, match="it is scheduled"):
+            await later.await_result(0)
+        await queue.acancel(later.key)
+        return (await now.await_result(PATIENCE))["args"], (await later.astatus()).state
+
+    assert asyncio.run(caller()) == ([1], "cancelled")
 
 
 def test_tasks_of_a_partition_run_in_order(shared):

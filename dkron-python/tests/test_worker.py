@@ -22,6 +22,9 @@ def test_a_start_that_cannot_work_fails_with_the_cause(project):
         ("functions", {"SCHEDULE": "sometimes"}, "find.schedule: "),
         ("functions", {"APP": "another"}, "work:another"),
         ("functions", {"DKRON_SERVERS": "localhost:8080"}, "DKRON_SERVERS: "),
+        ("functions", {"DKRON_INLINE": "true"}, "DKRON_INLINE is for tests"),
+        ("steps", {}, "workspaces need both"),
+        ("steps", {"DKRON_WORKSPACE_VOLUME": "v", "DKRON_WORKSPACE_DIR": "nowhere"}, "nowhere is no directory"),
         ("functions", {"DKRON_TRUSTED_CA_FILE": "empty.py"}, "has no certificates"),
     ]:
         worker = project.start("-m", "dkron", "worker", target, "--slots", "1", **variables)
@@ -124,6 +127,14 @@ def test_a_child_is_reused_until_its_limit_and_a_worker_without_children_ends(pr
     os.kill(int(children[2]), signal.SIGKILL)
     assert worker.wait(PATIENCE) == 1
     assert "no child process can load" in project.log.read_text()
+
+
+def test_a_child_is_replaced_above_the_memory_limit(project):
+    project.worker("--slots", "1", "--max-memory-per-child", "150")
+
+    children = [project.app.queue("grows").schedule([mib]).wait(PATIENCE)["value"] for mib in (1, 150, 1)]
+
+    assert children[0] == children[1] != children[2]
 
 
 def test_it_ends_before_a_task_meets_code_that_lacks_its_function(project):

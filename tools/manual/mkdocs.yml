@@ -83,6 +83,7 @@ nav:
       - Jakarta EE and Quarkus: docs/cdi.md
       - From ShedLock, Quartz or JobRunr: docs/java-migration.md
       - Python: docs/python.md
+      - Django: docs/django.md
       - Workers in any language: docs/workers.md
       - A minimal worker: examples/python/README.md
       - Generated API clients: docs/clients.md
@@ -121,6 +122,7 @@ nav:
           - Runs and executions: docs/reference/runs.md
           - Queues and pools: docs/reference/queues.md
           - Tasks: docs/reference/tasks.md
+          - The outbox: docs/reference/outbox.md
           - Pipelines: docs/reference/pipelines.md
           - Verdicts and repairs: docs/reference/repairs.md
           - Backfills: docs/reference/backfills.md

@@ -16,8 +16,10 @@ from dkron._errors import (
 )
 from dkron._functions import Job, Task
 from dkron._inline import InlineBackend
+from dkron._pipelines import Pipeline, Step
+from dkron._queues import TaskHandle, TaskQueue
 from dkron._run import Run, current
-from dkron._tasks import NewTask, TaskHandle, TaskQueue, TaskStatus
+from dkron._tasks import NewTask, TaskStatus
 
 __all__ = [
     "ApiError",
@@ -27,10 +29,12 @@ __all__ = [
     "Job",
     "NewTask",
     "NoRetryError",
+    "Pipeline",
     "ResultOmittedError",
     "RetryAtError",
     "Run",
     "RunStopped",
+    "Step",
     "Task",
     "TaskCancelledError",
     "TaskFailedError",

@@ -55,7 +55,7 @@ class FailoverClient:
             response = self._pool().request(
                 method,
                 self.servers[index] + path,
-                body=None if body is None else json.dumps(body, separators=(",", ":")).encode(),
+                body=body if isinstance(body, bytes | None) else json.dumps(body, separators=(",", ":")).encode(),
                 headers={**self._headers, **(headers or {})},
                 timeout=urllib3.Timeout(connect=min(timeout, _CONNECT_TIMEOUT), read=timeout),
                 retries=False,

@@ -1,31 +1,56 @@
-"""Runs tasks and jobs in the calling process, for tests."""
+"""Runs tasks, jobs and pipelines in the calling process, for tests."""
 
 import dataclasses
+import gc
 import inspect
 import itertools
-import json
 import math
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from contextlib import AbstractContextManager
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING
+from pathlib import Path
+from typing import Any, Protocol
 from zoneinfo import ZoneInfo
 
+from dkron._codec import params_of, result_of, values_of
+from dkron._declarations import full_name
 from dkron._errors import ApiError
-from dkron._invocation import Outcome, invoke
-from dkron._run import Run, full_name
+from dkron._functions import Job
+from dkron._inline_pipeline import InlineChainRun
+from dkron._invocation import invoke
+from dkron._outcomes import Outcome, release_frames
+from dkron._pipelines import Pipeline
+from dkron._run import Run
 from dkron._tasks import NewTask, TaskBackend, TaskStatus
-from dkron._values import Json, in_utc, text_of
+from dkron._values import Json, in_utc
 
-if TYPE_CHECKING:
-    from dkron._app import App
+
+class InlineOwner(Protocol):
+    """The application, as far as the inline mode needs it."""
+
+    name: str
+    functions: dict[str, Job[..., Any]]
+    pipelines: dict[str, Pipeline]
+
+    def declarations(self) -> list[Json]: ...
+
+    def using(self, inline: InlineBackend) -> AbstractContextManager[object]: ...
+
+    def running(self, run: Run) -> AbstractContextManager[None]: ...
+
+    def await_inline(self, value: Awaitable[object]) -> object: ...
 
 
 class InlineBackend(TaskBackend):
-    """Keeps keys, payloads, retries and results as a server does. It has no timeouts, pauses, rates or partitions."""
+    """Keeps keys, payloads, retries and results as a server does. It has no timeouts, pauses, rates or partitions.
 
-    def __init__(self, app: App, propagate: bool) -> None:
+    One that serves a whole test run does not remember keys, or a test would depend on those before it.
+    """
+
+    def __init__(self, app: InlineOwner, *, propagate: bool, remembers_keys: bool) -> None:
         self._app = app
         self._propagate = propagate
+        self._remembers_keys = remembers_keys
         self._ids = itertools.count(1)
         self._statuses: dict[tuple[str, str], TaskStatus] = {}
         self._delayed: dict[tuple[str, str], NewTask] = {}
@@ -33,7 +58,7 @@ class InlineBackend(TaskBackend):
     def add(self, name: str, tasks: Sequence[NewTask], replace: bool) -> list[bool]:
         if "tasks" not in self._declaration(name):
             raise ApiError(f"{name} takes no tasks; declare it with @app.task", 409, "task-conflict")
-        created = [(name, task.key) not in self._statuses for task in tasks]
+        created = [not self._remembers_keys or (name, task.key) not in self._statuses for task in tasks]
         added = [task for task, new in zip(tasks, created, strict=True) if new or replace]
         for task in added:
             self._statuses[name, task.key] = TaskStatus(task.key, "scheduled")
@@ -43,6 +68,9 @@ class InlineBackend(TaskBackend):
             if "in" not in task.fields and (at is None or datetime.fromisoformat(at) <= datetime.now(UTC)):
                 self._run_task(name, task.key)
         return created
+
+    def start(self, name: str, params: Mapping[str, str], at: datetime | None) -> None:
+        self._raise_failure(self._run(name, at, {"params": params})[0])
 
     def cancel(self, name: str, key: str) -> None:
         known = self._statuses.get((name, key), TaskStatus(key, "cancelled"))
@@ -71,64 +99,85 @@ class InlineBackend(TaskBackend):
         *,
         at: datetime | None = None,
         params: Mapping[str, object] | None = None,
-        parents: Mapping[object, Mapping[str, str]] | None = None,
-    ) -> dict[str, str]:
-        """Runs one job with the given results of its parents, and returns its own. Its followers do not run."""
-        upstream = {full_name(self._app.name, parent): dict(result) for parent, result in (parents or {}).items()}
-        fields = {"params": params or {}, "upstream": upstream, "parent_states": dict.fromkeys(upstream, "success")}
-        outcome, _ = self._attempts(str(getattr(job, "name", job)), at, fields)
+        parents: Mapping[object, Mapping[str, object]] | None = None,
+    ) -> dict[str, Any]:
+        """Runs a pipeline, or one job with the given results of its parents, and returns the result."""
+        name = str(getattr(job, "name", job))
+        pipeline = self._declaration(name).get("pipeline", "")
+        upstream = {
+            full_name(self._app.name, parent, pipeline): result_of(result, task=False)
+            for parent, result in (parents or {}).items()
+        }
+        fields = {"upstream": upstream, "parent_states": dict.fromkeys(upstream, "success")}
+        outcome, _ = self._run(name, at, fields | {"params": params_of(params or {})})
         if outcome.failure is not None:
             raise outcome.failure
-        return dict(outcome.report.get("result", {}))
+        return values_of(outcome.report.get("result", {}))
 
     def _run_task(self, name: str, key: str) -> None:
         task = self._delayed.pop((name, key), None)
         if task is None:
             return
         running = self._statuses[name, key] = TaskStatus(key, "running")
-        fields = {"params": task.fields.get("params", {}), "task": {"key": key, "payload": json.dumps(task.payload)}}
-        outcome, attempts = self._attempts(name, None, fields)
+        fields = {"params": task.fields.get("params", {}), "task": {"key": key, "payload": task.payload_json}}
+        outcome, attempts = self._run(name, None, fields)
         if self._statuses[name, key] is running:  # unless it has replaced or cancelled itself
-            self._statuses[name, key] = TaskStatus.of({**outcome.report, "key": key, "attempts": attempts})
+            end = {"key": key, "attempts": attempts, "finished_at": datetime.now(UTC).isoformat()}
+            self._statuses[name, key] = TaskStatus.of(outcome.report | end)
+        self._raise_failure(outcome)
+
+    def _raise_failure(self, outcome: Outcome) -> None:
         if outcome.failure is not None and self._propagate:
             raise outcome.failure
 
-    def _attempts(self, name: str, at: datetime | None, fields: Json) -> tuple[Outcome, int]:
-        declared = self._declaration(name)
+    def _run(self, name: str, at: datetime | None, fields: Json) -> tuple[Outcome, int]:
+        """Returns the outcome, and the number of attempts."""
+        declared = next((job for job in self._app.declarations() if job["name"] == name), None)
+        declared = declared or self._declaration(name)
         instant = in_utc(at or datetime.now(UTC))
         zone = ZoneInfo(declared["timezone"]) if declared.get("timezone") else UTC
+        unknown = fields["params"].keys() - declared.get("params", {}).keys()
+        if unknown:
+            raise ApiError(f"{name} has no parameter {', '.join(sorted(unknown))}", 400, "invalid-task")
         grant = fields | {
-            "job": full_name(self._app.name, name),
-            "run_id": str(next(self._ids)),
             "scheduled_at": instant.isoformat(),
             "scheduled_date": instant.astimezone(zone).date().isoformat(),
-            "params": _parameter_values(declared, fields["params"]),
+        }
+        # The tasks that a function adds stay here, also if it runs at a commit after the end of the inline mode.
+        with self._app.using(self):
+            if name in self._app.pipelines:
+                return InlineChainRun(self._app.name, self._app.pipelines[name], grant, self._attempts).run(), 1
+            return self._attempts(self._app.functions[name], grant, None)
+
+    def _attempts(self, job: Job[..., Any], fields: Json, workspace: Path | None) -> tuple[Outcome, int]:
+        parameters: Json = job.declaration.get("params", {})
+        defaults = params_of({name: rules.get("default") for name, rules in parameters.items()})
+        grant = fields | {
+            "job": full_name(self._app.name, job),
+            "run_id": str(next(self._ids)),
+            "params": defaults | {name: value for name, value in fields["params"].items() if name in parameters},
         }
         attempt = 0
         while True:
             attempt += 1
-            last = attempt > declared.get("retries", 0)
-            run = Run(self._app.name, grant | {"attempt": attempt, "last_attempt": last}, lambda *progress: None)
-            outcome = invoke(self._app, name, run, self._call)
+            last = attempt > job.declaration.get("retries", 0)
+            this = grant | {"attempt": attempt, "last_attempt": last}
+            run = Run(self._app.name, this, job.declaration, lambda *progress: None, workspace)
+            outcome = invoke(job, run, self._app.running(run), self._call)
             if isinstance(outcome.failure, KeyboardInterrupt):
                 raise outcome.failure
             if outcome.failure is None or last or not outcome.report.get("retry", True):
                 return outcome, attempt
+            release_frames(outcome.failure)
+            del outcome
+            gc.collect()
 
     def _call(self, function: Callable[[], object]) -> object:
         value = function()
         return self._app.await_inline(value) if inspect.isawaitable(value) else value
 
     def _declaration(self, name: str) -> Json:
-        if name not in self._app.functions:
+        declared = self._app.functions.get(name) or self._app.pipelines.get(name)
+        if declared is None:
             raise ApiError(f"{self._app.name} has no function {name}; import its module", 404, "job-not-found")
-        return self._app.functions[name].declaration
-
-
-def _parameter_values(declared: Json, given: Mapping[str, object]) -> dict[str, str]:
-    parameters: Json = declared.get("params", {})
-    unknown = given.keys() - parameters.keys()
-    if unknown:
-        raise ApiError(f"{declared['name']} has no parameter {', '.join(sorted(unknown))}", 400, "invalid-task")
-    defaults = {name: rules["default"] for name, rules in parameters.items() if "default" in rules}
-    return {name: text_of(value) for name, value in {**defaults, **given}.items()}
+        return declared.declaration

@@ -4,8 +4,12 @@ import json
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from datetime import date, datetime
+from datetime import UTC, date, datetime
+from pathlib import Path
+from typing import Any
 
+from dkron._codec import loads, values_of
+from dkron._declarations import full_name, parents_of
 from dkron._values import Json
 
 _own_run: ContextVar[Run] = ContextVar("dkron_run")
@@ -15,17 +19,29 @@ _process_runs: list[Run] = []
 class Run:
     """One attempt of a job or a task."""
 
-    def __init__(self, app: str, grant: Json, on_progress: Callable[[float, str], None]) -> None:
+    def __init__(
+        self,
+        app: str,
+        grant: Json,
+        declaration: Json,
+        on_progress: Callable[[float, str], None],
+        workspace: Path | None = None,
+    ) -> None:
         self._app = app
         self._grant = grant
+        self._declaration = declaration
+        self._pipeline: str = declaration.get("pipeline", "")
         self._on_progress = on_progress
+        self._workspace = workspace
         self.job: str = grant["job"]
         self.id: str = grant["run_id"]
         self.attempt: int = grant["attempt"]
         self.is_last_attempt: bool = grant.get("last_attempt", False)
+        self.started_at = datetime.now(UTC)
         self.params: dict[str, str] = grant.get("params", {})
         self.chain_run: str | None = grant.get("chain_run")
         self.task_key: str | None = grant.get("task", {}).get("key")
+        self.item_index: int | None = grant.get("item", {}).get("index")
         self.traceparent: str | None = grant.get("traceparent")
 
     @property
@@ -46,27 +62,55 @@ class Run:
     @property
     def payload(self) -> object:
         """The task's payload as it was sent; None without one."""
-        return json.loads(self._grant.get("task", {}).get("payload", "null"))
+        return loads(self._grant.get("task", {}).get("payload", "null"))
 
-    def parent_result(self, parent: object) -> dict[str, str]:
-        """The result of a direct parent, which is given as its function or its name."""
-        return dict(self._grant.get("upstream", {}).get(full_name(self._app, parent), {}))
+    @property
+    def item(self) -> object:
+        """The item of a step with `for_each`."""
+        if "item" not in self._grant:
+            raise LookupError(f"this run of {self.job} has no item")
+        item = loads(self._grant["item"]["value"])
+        is_result = self._declaration.get("for_each", {}).get("key") == "items"
+        return values_of(item) if is_result and isinstance(item, dict) else item
+
+    @property
+    def workspace(self) -> Path:
+        """The folder that the steps of this chain run share."""
+        if self._workspace is None:
+            raise LookupError(f"{self.job} has no workspace; declare it with workspace=True")
+        return self._workspace
+
+    @property
+    def failed_steps(self) -> list[str]:
+        """The parents that have failed; with `on_failure`, all failed steps of the pipeline."""
+        prefix = full_name(self._app, "", self._pipeline)
+        states = self._grant.get("parent_states", {})
+        return sorted(job.removeprefix(prefix) for job, state in states.items() if state == "failed")
+
+    def parent_result(self, parent: object) -> dict[str, Any]:
+        """The result of a direct parent, which is given as its function or its name. Empty if that has none."""
+        name = full_name(self._app, parent, self._pipeline)
+        upstream = self._grant.get("upstream", {})
+        parents = {*parents_of(self._declaration), *upstream, *self._grant.get("parent_states", {})}
+        if name not in parents:
+            raise LookupError(f"{name} is no parent of {self.job}, which has: {', '.join(sorted(parents)) or 'none'}")
+        return values_of(upstream.get(name, {}))
+
+    def item_results(self, parent: object) -> list[dict[str, Any] | None]:
+        """The result of each item of a parent with `for_each`, in the order of the list; None for a failed one."""
+        items = self.parent_result(parent).get("items")
+        if not isinstance(items, str):
+            raise LookupError(f"{full_name(self._app, parent, self._pipeline)} has given no results of items")
+        return [None if result is None else values_of(result) for result in json.loads(items)]
 
     def parent_state(self, parent: object) -> str | None:
         """How a direct parent ended, such as `success`, `tolerated` or `not_needed`."""
         states: dict[str, str] = self._grant.get("parent_states", {})
-        return states.get(full_name(self._app, parent))
+        return states.get(full_name(self._app, parent, self._pipeline))
 
     def progress(self, share: float, message: str = "") -> None:
         """Sets the progress bar, from 0 to 1, and its status line."""
         self._on_progress(min(1.0, float(share)) if share > 0 else 0.0, str(message)[:200])
-
-
-def full_name(app: str, job: object) -> str:
-    name = getattr(job, "name", job)
-    if not isinstance(name, str):
-        raise TypeError(f"{job!r} is neither a function with @app.job nor the name of one")
-    return f"{app}-{name}"
 
 
 def current() -> Run:

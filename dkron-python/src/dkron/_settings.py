@@ -1,4 +1,4 @@
-"""How to reach the servers."""
+"""How to reach the servers and the workspaces."""
 
 import os
 import re
@@ -13,9 +13,13 @@ class Settings:
     token: str = field(default="", repr=False)
     ca_file: str = ""
     version: str = ""
+    workspace_volume: str = ""
+    workspace_dir: str = ""
 
     @staticmethod
-    def resolve(servers: str | Sequence[str], token: str, ca_file: str, version: str) -> Settings:
+    def resolve(
+        servers: str | Sequence[str], token: str, ca_file: str, version: str, workspace_volume: str, workspace_dir: str
+    ) -> Settings:
         """Takes what is empty from the environment. Raises ValueError for a wrong value."""
         given = servers or os.environ.get("DKRON_SERVERS") or "http://127.0.0.1:8080"
         addresses = [each.strip().rstrip("/") for each in (given.split(",") if isinstance(given, str) else given)]
@@ -25,7 +29,17 @@ class Settings:
         if not re.fullmatch(r"[\x21-\x7e]*", token):
             raise ValueError("DKRON_TOKEN: must be one word of printable ASCII characters")
         ca_file = ca_file or os.environ.get("DKRON_TRUSTED_CA_FILE", "")
-        return Settings(addresses, token, ca_file, version or os.environ.get("DKRON_VERSION", ""))
+        volume = workspace_volume or os.environ.get("DKRON_WORKSPACE_VOLUME", "")
+        folder = workspace_dir or os.environ.get("DKRON_WORKSPACE_DIR", "")
+        version = version or os.environ.get("DKRON_VERSION", "")
+        return Settings(addresses, token, ca_file, version, volume, folder and os.path.abspath(folder))
+
+
+def inline_by_environment() -> bool:
+    value = os.environ.get("DKRON_INLINE", "")
+    if value.lower() not in ("", "0", "false", "1", "true"):
+        raise ValueError(f"DKRON_INLINE: must be true or false, not {value!r}")
+    return value.lower() in ("1", "true")
 
 
 def _read_token_file() -> str:

@@ -12,6 +12,7 @@ CANCELLED: Json = {"state": "cancelled", "error": "cancelled"}
 TIMED_OUT: Json = {"state": "failed", "reason": "timeout", "error": "timeout: the function was stopped"}
 SHUT_DOWN: Json = {"state": "failed", "reason": "node-stopped", "error": "the worker's shutdown stopped the function"}
 NOT_BEGUN: Json = {"state": "failed", "begun": False, "error": "the worker had no process for the function"}
+_NOT_PREPARED: Json = {"state": "failed", "begun": False, "error": "the outbox or the workspace has not responded"}
 _RESULT_REFUSED: Json = {"state": "failed", "retry": False, "error": "the server has refused the result"}
 
 # What a report is cut to after each refusal of it. The last step fails a run that has a result.
@@ -25,6 +26,7 @@ class Attempt:
         self.grant = grant
         self.id: str = grant["id"]
         self.began = time.monotonic()
+        self.preparing = False  # its child reads the outbox or opens the workspace, so the function has not begun
         self.stop_reason: Json | None = None
         self.end: Json | None = None
         self.report_due = 0.0
@@ -53,7 +55,12 @@ class Attempt:
         elif report["state"] == "success" and not interrupted:
             self.set_end(report | {"late": self.stop_reason is TIMED_OUT})
         else:
-            self.set_end(self.stop_reason)
+            self.process_ended(report)
+
+    def process_ended(self, report: Json) -> None:
+        """The reason of a stop replaces the report."""
+        never_began = self.preparing and self.stop_reason in (TIMED_OUT, SHUT_DOWN)
+        self.set_end(_NOT_PREPARED if never_began else self.stop_reason or report)
 
     def set_end(self, report: Json) -> None:
         self.add_output(b"", final=True)

@@ -9,11 +9,11 @@ import sys
 import time
 from collections import deque
 from collections.abc import Callable, Collection
-from dataclasses import dataclass
 
 from dkron._http import pauses
 from dkron._values import Json
 from dkron._worker.attempt import CANCELLED, NOT_BEGUN, SHUT_DOWN, TIMED_OUT, Attempt
+from dkron._worker.options import Options
 from dkron._worker.process import ChildProcess
 from dkron._worker.sweeper import Sweeper
 
@@ -22,22 +22,15 @@ LOG = logging.getLogger("dkron")
 KILL_AFTER = 5.0
 _START_TIMEOUT = 300.0
 _START_WARNING = 30.0
-
-
-@dataclass(frozen=True)
-class Options:
-    target: str
-    slots: int
-    shutdown_timeout: float
-    max_runs_per_child: int | None
-    echo: bool
+_PREPARE_TIMEOUT = 60.0
 
 
 class ChildPool:
     """For the main thread. It registers its pipes with the selector, each with a function that handles its events.
 
     A stopped or crashed run ends only once its process has, so its retry never runs beside it. `on_ready` gets what
-    a child has found in the application, and says whether it may be used.
+    a child has found in the application, and says whether it may be used. For an application with an outbox, one
+    further child only sends its rows, so that no function can hold them up.
     """
 
     def __init__(self, options: Options, selector: selectors.BaseSelector, on_ready: Callable[[Json], bool]) -> None:
@@ -56,7 +49,8 @@ class ChildPool:
         self.failed_starts = 0
 
     def capacity(self) -> int:
-        return sum(child.ready and (child.attempt is not None or not child.ending) for child in self._children.values())
+        slots = [child for child in self._children.values() if child.ready and not child.relays]
+        return sum(child.attempt is not None or not child.ending for child in slots)
 
     def is_empty(self) -> bool:
         return not self._children
@@ -75,7 +69,7 @@ class ChildPool:
         for child in self._children.values():
             if child.attempt is not None and child.attempt.id in cancelled:
                 self._stop(child, CANCELLED)
-            elif self._waiting and child.ready and not child.ending and child.attempt is None:
+            elif self._waiting and child.ready and not (child.relays or child.ending or child.attempt):
                 self._begin(child, self._waiting.popleft())
             if time.monotonic() >= child.deadline:
                 self._overdue(child)
@@ -139,10 +133,16 @@ class ChildPool:
             self._waiting.appendleft(attempt)
             self._kill(child)
             return
-        attempt.began = time.monotonic()
         child.attempt = attempt
         child.runs += 1
-        child.deadline = attempt.began + (attempt.grant["timeout_ms"] / 1000 or math.inf)
+        self._set_phase(child, attempt, preparing=False)
+
+    def _set_phase(self, child: ChildProcess, attempt: Attempt, preparing: bool) -> None:
+        """The job's timeout covers only the function."""
+        attempt.preparing, attempt.began = preparing, time.monotonic()
+        if not child.ending:
+            limit = _PREPARE_TIMEOUT if preparing else attempt.grant["timeout_ms"] / 1000 or math.inf
+            child.deadline = attempt.began + limit
 
     def _overdue(self, child: ChildProcess) -> None:
         age = time.monotonic() - child.started
@@ -189,6 +189,8 @@ class ChildPool:
                 self._ready(child, message)
             elif child.attempt is not None and "end" in message:
                 self._function_ended(child, child.attempt, message)
+            elif child.attempt is not None and "preparing" in message:
+                self._set_phase(child, child.attempt, message["preparing"])
             elif child.attempt is not None and message.get("run") == child.attempt.id:
                 child.attempt.set_progress(message["progress"], message["message"])
 
@@ -196,8 +198,17 @@ class ChildPool:
         if not self._on_ready(hello):
             self._kill(child)
         elif not child.ending:
+            if hello["outbox"] and self.capacity() > 0 and not any(each.relays for each in self._children.values()):
+                self._begin_relay(child)
             child.ready, child.deadline = True, math.inf
-            self.failed_starts, self._backoff, self._wanted = 0, pauses(1, 10), self._options.slots
+            self.failed_starts, self._backoff, self._wanted = 0, pauses(1, 10), self._options.slots + hello["outbox"]
+
+    def _begin_relay(self, child: ChildProcess) -> None:
+        child.relays = True
+        try:
+            child.send({"relay": True})
+        except OSError:  # it has died, and the next child takes its place
+            self._kill(child)
 
     def _function_ended(self, child: ChildProcess, attempt: Attempt, message: Json) -> None:
         self._read_output(child)
@@ -207,7 +218,10 @@ class ChildPool:
             return
         child.attempt, child.deadline = None, math.inf
         self._ended.append(attempt)
-        if not message["reusable"] or child.runs == self._options.max_runs_per_child:
+        is_too_large = message["memory"] > (self._options.max_memory_per_child or math.inf)
+        if is_too_large:
+            LOG.info("child %d is replaced, since it has used %d MiB", child.pid, message["memory"])
+        if is_too_large or not message["reusable"] or child.runs == self._options.max_runs_per_child:
             self._retire(child)
 
     def _exited(self, child: ChildProcess, exit_code: int) -> None:
@@ -216,6 +230,8 @@ class ChildPool:
         for message in child.read_messages() or ():
             if child.attempt is not None and "end" in message:
                 child.attempt.function_ended(message["end"], message["interrupted"])
+            elif child.attempt is not None and "preparing" in message:
+                child.attempt.preparing = message["preparing"]
         self._read_output(child)
         self._unregister(child.channel.fileno())
         self._unregister(child.output)
@@ -223,8 +239,7 @@ class ChildPool:
         how = f"exited with status {exit_code}" if exit_code >= 0 else f"was killed by {_signal_name(-exit_code)}"
         if child.attempt is not None:
             if child.attempt.end is None:
-                crash = {"state": "failed", "error": f"the process of the function {how}"}
-                child.attempt.set_end(child.attempt.stop_reason or crash)
+                child.attempt.process_ended({"state": "failed", "error": f"the process of the function {how}"})
             self._ended.append(child.attempt)
         elif not child.ready and not self._closed:
             hung = time.monotonic() - child.started >= _START_TIMEOUT

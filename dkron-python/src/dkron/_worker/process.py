@@ -12,7 +12,7 @@ import time
 
 from dkron._values import Json
 from dkron._worker.attempt import Attempt
-from dkron._worker.child import STOP_SIGNAL
+from dkron._worker.runner import STOP_SIGNAL
 from dkron._worker.sweeper import Sweeper, groups_below, signal_groups
 
 _SEND_TIMEOUT = 5
@@ -46,6 +46,7 @@ class ChildProcess:
         os.set_blocking(self.output, False)
         self.pid = self._process.pid
         self.ready = False
+        self.relays = False  # it sends the rows of the outbox, and is no slot
         self.ending = False
         self.attempt: Attempt | None = None
         self.runs = 0
@@ -54,10 +55,10 @@ class ChildProcess:
         self._groups = {self.pid}
         self._unread = b""
 
-    def send(self, grant: Json) -> None:
+    def send(self, message: Json) -> None:
         self.channel.settimeout(_SEND_TIMEOUT)
         try:
-            self.channel.sendall(json.dumps(grant).encode() + b"\n")
+            self.channel.sendall(json.dumps(message).encode() + b"\n")
         finally:
             self.channel.setblocking(False)
 

@@ -16,6 +16,7 @@ from dkron._settings import Settings
 from dkron._values import Json
 from dkron._worker.attempt import Attempt
 from dkron._worker.table import MAX_BATCH, RunTable
+from dkron._worker.workspaces import WorkspaceCleaner
 
 LOG = logging.getLogger("dkron")
 
@@ -34,7 +35,12 @@ class ProtocolClient:
         host = re.sub(r"[^A-Za-z0-9._-]", "-", socket.gethostname())[:100]
         self._client = FailoverClient(settings)
         self._path = f"/v1/apps/{hello['app']}/workers/{host}-{secrets.token_hex(6)}"
-        self._registration = {"version": settings.version, "host": host, "tasks": True, "jobs": hello["jobs"]}
+        self._registration: Json = {"version": settings.version, "host": host, "tasks": True, "pipelines": True}
+        self._registration["jobs"] = hello["jobs"]
+        self._cleaner: WorkspaceCleaner | None = None
+        if settings.workspace_volume:
+            self._registration["workspace_volume"] = settings.workspace_volume
+            self._cleaner = WorkspaceCleaner(settings.workspace_dir, table.workspaces)
         self._table = table
         self._refused = refused
         self._was_accepted = False
@@ -45,6 +51,8 @@ class ProtocolClient:
         self._closed = threading.Event()
 
     def start(self) -> None:
+        if self._cleaner is not None:
+            self._cleaner.start()
         for name, step in (("poll", self._poll), ("claim", self._claim), ("report", self._report)):
             threading.Thread(target=self._repeat, args=(name, step), name=f"dkron-{name}", daemon=True).start()
 
@@ -123,6 +131,8 @@ class ProtocolClient:
         body = self._table.poll_fields() | {"wait_ms": wait * 1000}
         response = self._client.send("POST", self._path + "/poll", body, timeout=wait + REQUEST_TIMEOUT)
         self._table.polled([offer["id"] for offer in response["offers"]], response["cancel"])
+        if self._cleaner is not None:
+            self._cleaner.delete_soon(response.get("delete_workspaces", []))
         return bool(response["offers"])
 
     def _claim(self) -> None:

@@ -11,7 +11,8 @@ import time
 
 from dkron._values import Json
 from dkron._worker.attempt import Attempt
-from dkron._worker.pool import KILL_AFTER, ChildPool, Options
+from dkron._worker.options import Options
+from dkron._worker.pool import KILL_AFTER, ChildPool
 from dkron._worker.protocol import ProtocolClient
 from dkron._worker.table import RunTable
 

@@ -109,6 +109,9 @@ class RunTable:
         with self._lock:
             return [*self._running.values()]
 
+    def workspaces(self) -> set[str]:
+        return {attempt.grant["workspace"]["id"] for attempt in self.running() if "workspace" in attempt.grant}
+
     def held(self) -> list[str]:
         held: list[str] = self.poll_fields()["running"]
         return held

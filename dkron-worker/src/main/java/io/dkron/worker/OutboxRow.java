@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * A row of the outbox. Instances of several versions share the table, so new data goes into the JSON of the column {@code
@@ -38,16 +39,32 @@ record OutboxRow(
     }
 
     private static TaskChange change(String name, String key, JsonMap json) {
-        String requestId = json.string("id").orElseThrow(() -> new IllegalArgumentException("it has no id"));
+        check(json, "cancel", Boolean.class, "true or false");
+        check(json, "replace", Boolean.class, "true or false");
+        check(json, "fields", Map.class, "an object");
+        Optional<String> id = json.string("id").filter(text -> !text.isEmpty());
+        if (id.isEmpty() && (json.isTrue("cancel") || json.isTrue("replace"))) {
+            throw new IllegalArgumentException("a cancellation or replacement needs an id, such as a UUID");
+        }
+        String requestId = id.orElseGet(() -> UUID.randomUUID().toString()); // its key makes an addition safe to repeat
         TaskRequest task = TaskRequest.of(key);
         if (json.isTrue("cancel")) {
             return new TaskChange(name, key, Optional.empty(), requestId);
         }
-        task = task.withPayloadJson(json.string("payload").orElse("null"));
+        task = task.withPayloadJson(json.string("payload")
+                .orElseThrow(() ->
+                        new IllegalArgumentException("payload must be a string that holds JSON, such as \"null\"")));
         for (Map.Entry<String, Object> field : json.object("fields").asMap().entrySet()) {
             task = task.with(field.getKey(), field.getValue());
         }
         return new TaskChange(name, key, Optional.of(json.isTrue("replace") ? task.withReplace() : task), requestId);
+    }
+
+    /** Any program can write a row, and a value of another type must not count as absent. */
+    private static void check(JsonMap json, String field, Class<?> type, String expected) {
+        if (json.asMap().containsKey(field) && !type.isInstance(json.asMap().get(field))) {
+            throw new IllegalArgumentException(field + " must be " + expected);
+        }
     }
 
     /** Identifies its task. */

@@ -239,4 +239,20 @@ class OutboxTest extends OutboxFixture {
         assertThat(keysWhere("app = 'shop'")).containsOnly("foreign");
         assertThat(log.errors).hasSize(2).anyMatch(line -> line.contains("key=a") && line.contains("400"));
     }
+
+    @Test
+    void aRowOfAnotherWriterNeedsOnlyAPayloadAndIsRefusedIfItsMeaningIsUnclear() throws SQLException {
+        execute("""
+                INSERT INTO dkron_outbox (app, name, task_key, request) VALUES
+                ('billing', 'remind', 'no-payload', '{"order": 17}'),
+                ('billing', 'remind', 'object', '{"payload": {"order": 17}}'),
+                ('billing', 'remind', 'no-id', '{"cancel": true}'),
+                ('billing', 'remind', 'text', '{"payload": "null", "id": "1", "cancel": "true"}'),
+                ('billing', 'remind', 'good', '{"payload": "17"}')""");
+
+        commitAndAwaitAPass("1");
+
+        assertThat(dkron.taskChanges()).containsExactly("PUT billing-remind/good");
+        assertThat(keysWhere("refusal IS NOT NULL")).containsOnly("no-payload", "object", "no-id", "text");
+    }
 }

@@ -42,6 +42,11 @@ final class OutboxDatabase implements AutoCloseable {
         }
     }
 
+    /** Its host and port. */
+    String machine() {
+        return server.machine();
+    }
+
     String url() {
         return url;
     }

@@ -1,0 +1,107 @@
+"""The thread that sends the outbox's rows."""
+
+import atexit
+import math
+import os
+import threading
+import time
+from contextlib import suppress
+
+from django import db
+
+from dkron._remote import HttpBackend
+from dkron.django._delivery import OutboxPass, logger
+from dkron.django._table import OutboxTable
+
+_POLL_INTERVAL = 1.0
+_PAUSE_AFTER_PASS = 0.01  # lets the commits of a busy process share a request
+_WARNING_INTERVAL = 60.0
+_EXIT_TIMEOUT = 5.0
+
+
+class OutboxRelay:
+    """Has a thread and a connection only while there is something to send, unless it is told to stay. Thread-safe."""
+
+    def __init__(self, table: OutboxTable, servers: HttpBackend) -> None:
+        self._table = table
+        self._servers = servers
+        self._warned = -math.inf
+        self._reset()
+        atexit.register(self._finish)
+        if hasattr(os, "register_at_fork"):
+            os.register_at_fork(after_in_child=self._reset)
+
+    def _reset(self) -> None:
+        self._news = threading.Condition()
+        self._thread: threading.Thread | None = None
+        self._woken = self._stays = self._exiting = False
+
+    def wake(self) -> None:
+        with self._news:
+            self._woken = True
+            self._news.notify()
+            if self._thread is None:
+                thread = threading.Thread(target=self._run, name="dkron-outbox", daemon=True)
+                try:
+                    thread.start()
+                    self._thread = thread
+                except RuntimeError as error:  # the row is committed, so the caller must not fail
+                    self._warn(f"a worker has to send them, since no thread can be started: {error}")
+
+    def stay(self) -> None:
+        """Also sends the rows of other processes, which cannot wake it."""
+        self._stays = True
+        self.wake()
+
+    def _run(self) -> None:
+        is_done = True
+        try:
+            while self._await_turn(is_done):
+                is_done = self._send_all()
+                if not self._exiting:
+                    time.sleep(_PAUSE_AFTER_PASS if is_done else _POLL_INTERVAL / 4)
+        finally:
+            self._close()
+
+    def _await_turn(self, is_done: bool) -> bool:
+        with self._news:
+            self._news.wait_for(lambda: self._woken or self._exiting, _POLL_INTERVAL)
+            goes_on = self._woken or (not self._exiting and (self._stays or not is_done))
+            self._woken = False
+            if not goes_on:
+                self._thread = None
+            return goes_on
+
+    def _send_all(self) -> bool:
+        """Returns False if rows may remain."""
+        delivery = OutboxPass(self._table, self._servers)
+        try:
+            self._table.connection.queries_log.clear()  # with DEBUG, they are kept
+            if not self._table.connection.get_autocommit():
+                self._table.connection.set_autocommit(True)
+            delivery.run()
+        except Exception as error:  # the thread must outlast an outage of the servers or of the database
+            self._warn(f"{type(error).__name__}: {error}")
+            if isinstance(error, db.Error):
+                self._close()
+            return False
+        if delivery.problem:
+            self._warn(delivery.problem)
+        return not (delivery.problem or delivery.has_skipped)
+
+    def _close(self) -> None:
+        with suppress(db.Error):  # it is broken already
+            self._table.connection.close()
+
+    def _warn(self, problem: str) -> None:
+        if time.monotonic() - self._warned >= _WARNING_INTERVAL:
+            self._warned = time.monotonic()
+            logger().warning("task changes wait in dkron_outbox: %s", problem)
+
+    def _finish(self) -> None:
+        """Allows a last pass. What remains is sent by a worker, or by the next sender."""
+        with self._news:
+            self._exiting, thread = True, self._thread
+            self._news.notify()
+        if thread is not None:
+            thread.join(_EXIT_TIMEOUT)

@@ -1,0 +1,1 @@
+"""What Dkron adds to manage.py."""

@@ -1,0 +1,223 @@
+"""The outbox's rows on their way to a real server, from SQLite and from PostgreSQL."""
+
+import json
+import os
+import secrets
+from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime, timedelta
+
+import django
+import pytest
+from django.conf import settings
+from django.core.management import call_command
+from django.db import connections, transaction
+
+import dkron
+from dkron._http import FailoverClient
+from dkron._remote import HttpBackend
+from dkron._settings import Settings
+from dkron.django import _outbox
+from dkron.django._changes import cancellation, scheduling
+from dkron.django._delivery import OutboxPass
+from dkron.django._outbox import OutboxBackend
+from dkron.django._table import OutboxTable
+
+
+@pytest.fixture(scope="session")
+def databases(tmp_path_factory):
+    if "DKRON_TEST_POSTGRES" not in os.environ:
+        pytest.fail("set DKRON_TEST_POSTGRES to HOST:PORT of a PostgreSQL whose database dkron trusts the user dkron")
+    host, port = os.environ["DKRON_TEST_POSTGRES"].split(":")
+    sqlite = {"ENGINE": "django.db.backends.sqlite3", "NAME": tmp_path_factory.mktemp("outbox") / "db"}
+    postgres = {"ENGINE": "django.db.backends.postgresql", "HOST": host, "PORT": port, "NAME": "dkron", "USER": "dkron"}
+    settings.configure(INSTALLED_APPS=["dkron.django"], DATABASES={"default": sqlite, "postgres": postgres})
+    django.setup()
+    for alias in connections:
+        call_command("migrate", database=alias, verbosity=0)
+
+
+class Outbox:
+    """Its jobs have no worker, so their tasks stay as they have arrived."""
+
+    def __init__(self, project, proxy, database):
+        self.project = project
+        self.table = OutboxTable(project.name, database)
+        self.servers = HttpBackend(project.name, FailoverClient(Settings([proxy.url], project.token)), 0)
+        self.declare(ship={})
+
+    def declare(self, **jobs):
+        path = f"/v1/apps/{self.project.name}/workers/{secrets.token_hex(4)}"
+        declared = [{"name": name, "tasks": policy} for name, policy in jobs.items()]
+        self.project.server.call("PUT", path, {"tasks": True, "jobs": declared})
+
+    def add(self, key, payload=None, name="ship", replace=False, **options):
+        task = dkron.NewTask(payload, key=key, **options)
+        self.table.insert(name, [(key, scheduling(task, replace, datetime.now(UTC)))])
+
+    def cancel(self, key):
+        self.table.insert("ship", [(key, cancellation(datetime.now(UTC)))])
+
+    def send(self):
+        delivery = OutboxPass(self.table, self.servers)
+        delivery.run()
+        return delivery
+
+    def rows(self):
+        with self.table.connection.cursor() as cursor:
+            cursor.execute("SELECT task_key, refusal FROM dkron_outbox WHERE app = %s ORDER BY id", [self.project.name])
+            return cursor.fetchall()
+
+    def task(self, key, name="ship"):
+        response = self.project.server.send("GET", f"/v1/jobs/{self.project.name}-{name}/tasks/{key}")
+        return response.json() if response.status == 200 else None
+
+
+@pytest.fixture(params=["default", "postgres"])
+def outbox(databases, project, proxy, request):
+    return Outbox(project, proxy, request.param)
+
+
+def test_the_migration_matches_the_model(databases):
+    call_command("makemigrations", "dkron", check=True, dry_run=True, verbosity=0)
+
+
+def test_rows_outlast_an_outage_and_keep_their_times(outbox, proxy):
+    outbox.add("later", delay="1h")
+    for number in range(600):
+        outbox.add(f"part-{599 - number}", partition="p")
+    latest = datetime.now(UTC)
+    proxy.fault = lambda path, body: 503
+    with pytest.raises(dkron.UnavailableError):
+        outbox.send()
+    assert len(outbox.rows()) == 601
+    requests = []
+    proxy.fault = lambda path, body: requests.append(path)
+
+    outbox.send()
+
+    assert (outbox.rows(), len(requests)) == ([], 2)
+    assert datetime.fromisoformat(outbox.task("later")["at"]) <= latest + timedelta(hours=1)
+    times = [datetime.fromisoformat(outbox.task(f"part-{number}")["asked_at"]) for number in (599, 300, 0)]
+    assert times[0] < times[1] < times[2] <= latest
+
+
+def test_a_row_that_a_later_one_cancels_or_replaces_is_never_sent(outbox, proxy):
+    outbox.add("cancelled", "old")
+    outbox.add("replaced", "old")
+    outbox.add("replaced", "old too", replace=True)
+    outbox.table.insert("ship", [(f"filler-{number}", '{"payload": "null"}') for number in range(500)])
+    outbox.cancel("cancelled")
+    outbox.add("replaced", "new", replace=True)
+    outbox.add("replaced", "too late")
+    bodies = []
+    proxy.fault = lambda path, body: bodies.append(body)
+
+    outbox.send()
+
+    assert not any("old" in body for body in bodies) and outbox.rows() == []
+    assert (outbox.task("cancelled")["state"], outbox.task("replaced")["payload"]) == ("cancelled", "new")
+
+
+def test_a_replacement_whose_response_is_lost_is_applied_once(outbox, proxy):
+    outbox.add("key", "first", replace=True)
+    proxy.fault = lambda path, body: "lose" if body else None
+    with pytest.raises(dkron.UnavailableError):
+        outbox.send()
+    outbox.project.app.queue("ship").schedule("by somebody else", key="key", replace=True)
+    proxy.fault = lambda path, body: None
+
+    outbox.send()
+
+    assert (outbox.rows(), outbox.task("key")["payload"]) == ([], "by somebody else")
+
+
+def test_a_row_from_another_writer_needs_only_a_payload_and_a_bad_one_blocks_nothing(outbox, caplog):
+    requests = {
+        "no-json": "{",
+        "no-payload": '{"order": 17}',
+        "object": '{"payload": {"order": 17}}',
+        "two-values": '{"payload": "1,\\"key\\":\\"other\\""}',
+        "no-id": '{"cancel": true}',
+        "a/b": '{"payload": "null"}',
+        "unknown-field": '{"payload": "null", "fields": {"colour": 1}}',
+        "good": '{"payload": "{\\"price\\": 0.12345678901234567890}"}',
+    }
+    outbox.table.insert("ship", requests.items())
+
+    assert outbox.send().problem == ""
+
+    assert [key for key, refusal in outbox.rows() if refusal] == [*requests][:-1]
+    assert len(outbox.rows()) == len(caplog.records) == 7
+    stored = outbox.project.server.send("GET", f"/v1/jobs/{outbox.project.name}-ship/tasks/good").data
+    assert b"0.1234567890123456789" in stored
+    with pytest.raises(dkron.ApiError, match="was refused.*colour"):
+        OutboxBackend(outbox.table, outbox.servers, outbox.servers).find("ship", "unknown-field")
+
+
+def test_the_rows_of_a_missing_job_wait_and_block_no_other(outbox):
+    outbox.add("early", name="mail")
+    outbox.add("other")
+
+    assert "Start a worker" in outbox.send().problem
+    assert outbox.rows() == [("early", None)] and outbox.task("other")
+
+    outbox.declare(ship={}, mail={})
+    outbox.send()
+    assert outbox.rows() == [] and outbox.task("early", "mail")
+
+
+def test_a_full_job_takes_what_fits_and_a_waiting_replacement_frees_its_room(outbox):
+    outbox.declare(ship={"limit": 2})
+    for key in "abc":
+        outbox.add(key, partition="p")
+    assert "429" in outbox.send().problem
+    assert outbox.rows() == [("c", None)]
+
+    outbox.add("a", "new", partition="p", replace=True)
+    outbox.send()
+    assert outbox.task("a")["state"] == "cancelled"
+    outbox.cancel("b")
+    outbox.send()
+    outbox.send()
+
+    assert (outbox.rows(), outbox.task("a")["payload"], outbox.task("c")["state"]) == ([], "new", "scheduled")
+
+
+def test_a_row_that_another_process_sends_is_not_overtaken(databases, project, proxy):
+    outbox = Outbox(project, proxy, "postgres")
+    outbox.cancel("key")
+    outbox.add("key", "after it", replace=True)
+    outbox.add("other")
+
+    def send_elsewhere():
+        try:
+            return outbox.send().has_skipped
+        finally:
+            connections.close_all()
+
+    with ThreadPoolExecutor(1) as thread, outbox.table.taking(outbox.table.changes_of("ship", "key")[0][0]):
+        assert thread.submit(send_elsewhere).result()
+        assert outbox.task("key") is None and outbox.task("other")
+        transaction.set_rollback(True, "postgres")
+
+    outbox.send()
+    assert outbox.task("key")["payload"] == "after it"
+
+
+@pytest.mark.parametrize("change", ["cancel", "replace"])
+def test_a_granted_task_does_not_begin_after_a_committed_change(outbox, monkeypatch, change):
+    backend = OutboxBackend(outbox.table, outbox.servers, outbox.servers)
+    monkeypatch.setattr(backend._relay, "wake", lambda: None)
+    monkeypatch.setattr(_outbox, "_MAX_HOLD", 0)
+    server, worker = outbox.project.server, f"/v1/apps/{outbox.project.name}/workers/{outbox.project.workers().pop()}"
+    outbox.project.app.queue("ship").schedule(key="key")
+    (offer,) = server.call("POST", f"{worker}/poll", {"slots": 1})["offers"]
+    assert server.call("POST", f"{worker}/claims", {"token": "12345678", "runs": [offer["id"]]})["granted"]
+    assert backend.verdict("ship", "key") is None
+
+    outbox.cancel("key") if change == "cancel" else outbox.add("key", replace=True)
+    held = backend.verdict("ship", "key")
+    outbox.send()
+
+    assert held["begun"] is False and "waits in dkron_outbox" in json.dumps(held)
+    assert backend.verdict("ship", "key")["state"] == "cancelled"
