@@ -67,14 +67,14 @@ def test_tasks_of_a_partition_run_in_order(shared):
 
 def test_a_change_gets_its_whole_timeout_even_without_retries(shared, proxy, monkeypatch):
     timeouts = []
-    request = urllib3.PoolManager.request
+    urlopen = urllib3.HTTPConnectionPool.urlopen
 
     def recording(pool, method, url, **options):
-        if url.startswith(proxy.url):
+        if pool.port == proxy.server_port:
             timeouts.append(options["timeout"].read_timeout)
-        return request(pool, method, url, **options)
+        return urlopen(pool, method, url, **options)
 
-    monkeypatch.setattr(urllib3.PoolManager, "request", recording)
+    monkeypatch.setattr(urllib3.HTTPConnectionPool, "urlopen", recording)
 
     through(proxy, shared, retry_for=0).queue("terminates").schedule(delay="1d")
 

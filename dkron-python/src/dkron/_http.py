@@ -37,7 +37,8 @@ class FailoverClient:
         if settings.token:
             self._headers["Authorization"] = f"Bearer {settings.token}"
         self._tls = _tls_context(settings)
-        self._pools: dict[int, urllib3.PoolManager] = {}
+        self._prefixes = [urllib3.util.parse_url(server).path or "" for server in self.servers]
+        self._pools: dict[int, list[urllib3.HTTPConnectionPool]] = {}
 
     def send(
         self,
@@ -52,14 +53,15 @@ class FailoverClient:
         index = self._current
         request = f"{method} {self.servers[index]}{path}"
         try:
-            response = self._pool().request(
+            response = self._pool(index).urlopen(
                 method,
-                self.servers[index] + path,
+                self._prefixes[index] + path,
                 body=body if isinstance(body, bytes | None) else json.dumps(body, separators=(",", ":")).encode(),
                 headers={**self._headers, **(headers or {})},
                 timeout=urllib3.Timeout(connect=min(timeout, _CONNECT_TIMEOUT), read=timeout),
                 retries=False,
                 redirect=False,
+                assert_same_host=False,
             )
             if response.status // 100 == 2:
                 return json.loads(response.data) if response.status != 204 else {}
@@ -99,12 +101,13 @@ class FailoverClient:
         if self._current == index:
             self._current = (index + 1) % len(self.servers)
 
-    def _pool(self) -> urllib3.PoolManager:
+    def _pool(self, index: int) -> urllib3.HTTPConnectionPool:
         """A forked process must not read responses from the connections of its parent."""
         process = os.getpid()
         if process not in self._pools:
-            self._pools = {process: urllib3.PoolManager(maxsize=32, ssl_context=self._tls)}
-        return self._pools[process]
+            manager = urllib3.PoolManager(len(self.servers), maxsize=32, ssl_context=self._tls)
+            self._pools = {process: [manager.connection_from_url(server) for server in self.servers]}
+        return self._pools[process][index]
 
 
 def _tls_context(settings: Settings) -> ssl.SSLContext | None:
