@@ -9,6 +9,7 @@ import os
 import signal
 import subprocess
 import sys
+import threading
 import time
 import uuid
 from concurrent.futures import ProcessPoolExecutor
@@ -143,6 +144,22 @@ def hangs(name, how):
 @app.task(timeout=0.5)
 def overdue():
     time.sleep(600)
+
+
+@app.task(timeout=0.5)
+def overdue_beside_a_thread():
+    def take_the_first_signal():
+        signal.sigwait([signal.SIGUSR1])
+
+    threading.Thread(target=take_the_first_signal, daemon=True).start()
+    try:
+        signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+        while any(thread.name.endswith("(take_the_first_signal)") for thread in threading.enumerate()):
+            time.sleep(0.02)
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGUSR1])
+        time.sleep(600)
+    finally:
+        note("beside-a-thread", "cleaned")
 
 
 @app.task

@@ -47,6 +47,10 @@ def hangs():
     import time; time.sleep(600)
 
 @task
+def crashes():
+    os._exit(9)
+
+@task
 def version():
     with open("versions", "a") as file:
         print("one", os.getpid(), file=file)
@@ -93,7 +97,8 @@ for unknown in ("nothing", result.id + "0", result.id + "/"):
 
 flaky = ended(tasks.flaky.enqueue())
 assert flaky.return_value == [2, flaky.id]
-for task, error in [(tasks.fails, decimal.InvalidOperation), (tasks.hangs, dkron.TaskFailedError)]:
+failed = dkron.TaskFailedError
+for task, error in [(tasks.crashes, failed), (tasks.fails, decimal.InvalidOperation), (tasks.hangs, failed)]:
     result = ended(task.enqueue())
     assert (result.status, result.errors[0].exception_class) == ("FAILED", error)
 
@@ -111,7 +116,7 @@ pytest.raises(InvalidTask, elsewhere.hidden.enqueue).match("Import it in")
 pytest.raises(TypeError, tasks.send.enqueue, wrong=1)
 """,
     "orders/tests.py": """
-import os
+import dkron, os
 from django.db import transaction
 from django.tasks import default_task_backend
 from django.test import TestCase, TransactionTestCase
@@ -129,6 +134,22 @@ class Commits(TestCase):
         with self.captureOnCommitCallbacks(execute=True), default_task_backend.app.inline():
             transaction.on_commit(post.send.enqueue)
         os.remove("letter")
+
+    def test_only_what_a_transaction_leaves_of_its_tasks_runs(self):
+        with default_task_backend.app.inline() as inline:
+            queue = default_task_backend.app.queue("orders-tasks-send")
+            with self.captureOnCommitCallbacks(execute=True):
+                queue.schedule({"args": [0]}, key="cancelled")
+                queue.schedule({"wrong": "so it would raise"}, key="replaced")
+                queue.cancel("cancelled")
+                queue.schedule({"args": [2]}, key="replaced", replace=True)
+                with transaction.atomic():
+                    queue.cancel("replaced")
+                    transaction.set_rollback(True)
+            self.assertEqual([task.state for task in inline.tasks(tasks.send)], ["cancelled", "success"])
+
+    def test_an_application_that_knows_nothing_of_django_is_inline_too(self):
+        self.assertRaisesRegex(dkron.ApiError, "import its module", dkron.App("other").queue("x").schedule)
 
 class RealCommits(TransactionTestCase):
     def test_a_task_runs_at_once(self):
@@ -150,6 +171,7 @@ def test_the_backend_runs_tasks_and_gives_their_results(project):
 
     errors = (project.folder / "errors.log").read_text()
     assert errors.count("path=orders.tasks.fails state=FAILED") == errors.count("decimal.InvalidOperation") == 1
+    assert errors.count("error=the process of the function exited with status 9") == 1
     (run,) = project.executions("orders-tasks-fails")
     assert ", in fails" in run["output"]
     worker.terminate()
@@ -163,7 +185,7 @@ def test_one_setting_keeps_all_tests_from_the_servers(project, proxy):
 
     manage(project, "test", "orders", TESTING="1", DKRON_SERVERS=proxy.url)
 
-    assert "Ran 3 tests" in project.log.read_text() and requests == []
+    assert "Ran 5 tests" in project.log.read_text() and requests == []
 
 
 def test_the_worker_restarts_when_the_code_changes_even_after_an_error_in_it(project):

@@ -150,6 +150,13 @@ def test_a_timeout_fails_the_run(shared):
     assert handle.status().reason == "timeout"
 
 
+def test_a_function_is_interrupted_even_if_another_thread_takes_the_signal(shared):
+    with pytest.raises(dkron.TaskFailedError):
+        shared.app.queue("overdue_beside_a_thread").schedule().wait(PATIENCE)
+
+    assert shared.lines("beside-a-thread") == ["cleaned"]
+
+
 def test_an_async_function_runs_and_cleans_up_when_it_is_cancelled(shared):
     queue = shared.app.queue("asynchronous")
     assert queue.schedule(key="quick").wait(PATIENCE) == {"value": "quick"}

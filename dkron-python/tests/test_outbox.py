@@ -3,6 +3,7 @@
 import json
 import os
 import secrets
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime, timedelta
 
@@ -11,6 +12,7 @@ import pytest
 from django.conf import settings
 from django.core.management import call_command
 from django.db import connections, transaction
+from support import PATIENCE
 
 import dkron
 from dkron._http import FailoverClient
@@ -144,7 +146,7 @@ def test_a_row_from_another_writer_needs_only_a_payload_and_a_bad_one_blocks_not
     }
     outbox.table.insert("ship", requests.items())
 
-    assert outbox.send().problem == ""
+    assert not outbox.send().problems
 
     assert [key for key, refusal in outbox.rows() if refusal] == [*requests][:-1]
     assert len(outbox.rows()) == len(caplog.records) == 7
@@ -158,7 +160,7 @@ def test_the_rows_of_a_missing_job_wait_and_block_no_other(outbox):
     outbox.add("early", name="mail")
     outbox.add("other")
 
-    assert "Start a worker" in outbox.send().problem
+    assert "Start a worker" in outbox.send().problems["mail"]
     assert outbox.rows() == [("early", None)] and outbox.task("other")
 
     outbox.declare(ship={}, mail={})
@@ -170,7 +172,7 @@ def test_a_full_job_takes_what_fits_and_a_waiting_replacement_frees_its_room(out
     outbox.declare(ship={"limit": 2})
     for key in "abc":
         outbox.add(key, partition="p")
-    assert "429" in outbox.send().problem
+    assert "429" in outbox.send().problems["ship"]
     assert outbox.rows() == [("c", None)]
 
     outbox.add("a", "new", partition="p", replace=True)
@@ -221,3 +223,18 @@ def test_a_granted_task_does_not_begin_after_a_committed_change(outbox, monkeypa
 
     assert held["begun"] is False and "waits in dkron_outbox" in json.dumps(held)
     assert backend.verdict("ship", "key")["state"] == "cancelled"
+
+
+def test_a_fork_waits_until_the_relay_has_left_the_database(outbox, proxy):
+    sending, forking = threading.Event(), threading.Event()
+    proxy.fault = lambda path, body: sending.set() or (forking.wait(PATIENCE) and None)
+    backend = OutboxBackend(outbox.table, outbox.servers, outbox.servers)
+    os.register_at_fork(before=forking.set)  # later hooks run first
+    backend.add("ship", [dkron.NewTask(key="key")], replace=False)
+    assert sending.wait(PATIENCE)
+
+    with pytest.warns(DeprecationWarning, match="multi-threaded"):
+        if os.fork() == 0:
+            os._exit(0)
+
+    assert outbox.rows() == []

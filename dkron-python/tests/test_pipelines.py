@@ -96,7 +96,9 @@ def test_a_pipeline_that_cannot_work_is_refused():
     with pytest.raises(TypeError, match="takes no tasks"):
         daily.delay()
     with pytest.raises(TypeError, match="missing a required argument: 'days'"):
-        steps.tiles.delay(dais=3)
+        steps.tiles.start()
+    with pytest.raises(TypeError, match="no step of tiles has a parameter color"):
+        steps.tiles.delay(days=3, color="red")
     first = daily.step(name="first")(lambda: None)
     daily.step(name="branch", needs={"job": first, "when": {"mode": "new"}})(lambda: None)
     with app.inline(), pytest.raises(dkron.DkronError, match="needs a server"):

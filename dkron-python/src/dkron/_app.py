@@ -19,7 +19,7 @@ from dkron._pipelines import Pipeline
 from dkron._queues import TaskQueue
 from dkron._remote import HttpBackend
 from dkron._run import Run, active
-from dkron._settings import Settings, inline_by_environment
+from dkron._settings import Settings, is_always_inline
 from dkron._tasks import TaskBackend
 from dkron._values import Duration, Json, seconds
 
@@ -143,12 +143,9 @@ class App:
         """Read at first use, so that a program can load its environment after it has imported the application."""
         return self._resolve_settings()
 
-    def is_always_inline(self) -> bool:
-        return inline_by_environment()
-
     @property
     def backend(self) -> TaskBackend:
-        return self._inline or (self._inline_for_all_tests if self.is_always_inline() else self._real_backend)
+        return self._inline or (self._inline_for_all_tests if is_always_inline() else self._real_backend)
 
     @functools.cached_property
     def _real_backend(self) -> TaskBackend:

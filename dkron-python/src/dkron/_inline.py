@@ -54,6 +54,8 @@ class InlineBackend(TaskBackend):
         self._ids = itertools.count(1)
         self._statuses: dict[tuple[str, str], TaskStatus] = {}
         self._delayed: dict[tuple[str, str], NewTask] = {}
+        self._due: list[tuple[str, NewTask]] = []
+        self._holding = False
 
     def add(self, name: str, tasks: Sequence[NewTask], replace: bool) -> list[bool]:
         if "tasks" not in self._declaration(name):
@@ -66,10 +68,29 @@ class InlineBackend(TaskBackend):
         for task in added:
             at = task.fields.get("at")
             if "in" not in task.fields and (at is None or datetime.fromisoformat(at) <= datetime.now(UTC)):
-                self._run_task(name, task.key)
+                self._due.append((name, task))
+        self._run_due()
         return created
 
+    def apply(self, change: Callable[[], None], *, run_due: bool) -> None:
+        """Makes one of several changes that were committed together."""
+        self._holding = True
+        try:
+            change()
+        finally:
+            self._holding = False
+        if run_due:
+            self._run_due()
+
+    def _run_due(self) -> None:
+        if not self._holding:
+            due, self._due = self._due, []
+            for name, task in due:
+                if self._delayed.get((name, task.key)) is task:  # unless it was replaced
+                    self._run_task(name, task.key)
+
     def start(self, name: str, params: Mapping[str, str], at: datetime | None) -> None:
+        self._holding = False  # the tasks that it adds are no part of the transaction
         self._raise_failure(self._run(name, at, {"params": params})[0])
 
     def cancel(self, name: str, key: str) -> None:
@@ -85,7 +106,7 @@ class InlineBackend(TaskBackend):
 
     def tasks(self, function: object) -> list[TaskStatus]:
         """All tasks of this function, in the order in which they were added."""
-        wanted = getattr(function, "name", function)
+        wanted = self._name_of(function)
         return [status for (name, _), status in self._statuses.items() if name == wanted]
 
     def run_delayed(self) -> None:
@@ -102,7 +123,7 @@ class InlineBackend(TaskBackend):
         parents: Mapping[object, Mapping[str, object]] | None = None,
     ) -> dict[str, Any]:
         """Runs a pipeline, or one job with the given results of its parents, and returns the result."""
-        name = str(getattr(job, "name", job))
+        name = self._name_of(job)
         pipeline = self._declaration(name).get("pipeline", "")
         upstream = {
             full_name(self._app.name, parent, pipeline): result_of(result, task=False)
@@ -175,6 +196,13 @@ class InlineBackend(TaskBackend):
     def _call(self, function: Callable[[], object]) -> object:
         value = function()
         return self._app.await_inline(value) if inspect.isawaitable(value) else value
+
+    def _name_of(self, function: object) -> str:
+        """Takes a name, or what a decorator has made of a function. That of django.tasks has it as `func`."""
+        plain = getattr(function, "func", None)
+        names = (name for name, job in self._app.functions.items() if job.function is plain)
+        name: str = self._declaration(next(names, str(getattr(function, "name", function))))["name"]
+        return name
 
     def _declaration(self, name: str) -> Json:
         declared = self._app.functions.get(name) or self._app.pipelines.get(name)

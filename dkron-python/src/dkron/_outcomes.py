@@ -56,12 +56,15 @@ def _level(run: Run, error: BaseException) -> int:
 
 
 def log_failure(run: Run, error: BaseException) -> None:
-    # The logger is created only now, since dictConfig disables the loggers that exist when it is called.
-    logger = logging.getLogger(RUN_LOGGER)
-    fields = {"job": run.job, "task": run.task_key, "attempt": run.attempt}
+    log_run(RUN_LOGGER, _level(run, error), {"job": run.job, "task": run.task_key, "attempt": run.attempt}, error)
+
+
+def log_run(logger: str, level: int, fields: Json, error: BaseException | None = None) -> None:
     line = " ".join(f"{name}=%({name})s" for name, value in fields.items() if value is not None)
+    exc_info = None if error is None else _exc_info(error)
     try:
-        logger.log(_level(run, error), f"run failed {line}", fields, exc_info=_exc_info(error))
+        # The logger is created only now, since dictConfig disables the loggers that exist when it is called.
+        logging.getLogger(logger).log(level, f"run failed {line}", fields, exc_info=exc_info)
     except Exception as problem:  # a broken filter or handler must not change how the run has ended
         print(f"the failure could not be logged: {problem!r}", file=sys.stderr)
 

@@ -37,10 +37,12 @@ class Step[**P, R](Job[P, R]):
         return self.call_with(run.item if self._takes_item else None, run.payload)
 
     def call_with(self, item: object, payload: object) -> Callable[[], object]:
-        taken = self._names[:1] if self._takes_item else []
-        given = payload if isinstance(payload, dict) else {}
-        names = [name for name in given if name not in taken and (self._takes_all or name in self._names)]
-        return self._bound([item] if self._takes_item else [], {name: given[name] for name in names})
+        given = payload.items() if isinstance(payload, dict) else ()
+        return self._bound([item] if self._takes_item else [], {key: value for key, value in given if self.takes(key)})
+
+    def takes(self, name: str) -> bool:
+        is_item = self._takes_item and self._names[:1] == [name]
+        return not is_item and (self._takes_all or name in self._names)
 
     def result_of(self, returned: object, run: Run) -> dict[str, str]:
         return result_of(returned, task=self._takes_item)
@@ -102,10 +104,13 @@ class Pipeline(Startable, TaskQueue):
         return await self.aschedule(arguments)
 
     def _check(self, payload: object) -> None:
-        if "tasks" not in self.declaration:
+        if payload is not None and "tasks" not in self.declaration:
             raise TypeError(f"the pipeline {self.name} takes no tasks; declare it with tasks=True, or call start()")
         for step in self.steps:
             step.call_with(None, payload)
+        for name in payload if isinstance(payload, dict) else ():
+            if not any(step.takes(name) for step in self.steps):
+                raise TypeError(f"no step of {self.name} has a parameter {name}")
 
     def declarations(self) -> list[Json]:
         """Of the head and all steps. Only now is it known which steps a handler has to follow."""

@@ -143,12 +143,16 @@ class _Named:
         self._owner = owner
         self.name = name
 
+    def _check(self, payload: object) -> None:
+        """Raises TypeError if the function is known and cannot take this payload."""
+
 
 class Startable(_Named):
     """A job or a pipeline, which can run outside its schedule."""
 
     def start(self, *, params: Mapping[str, object] | None = None, at: datetime | None = None) -> None:
         """Returns once a server has started or queued a run. `at` is the time that the run is for."""
+        self._check(None)
         backend, values, instant = self._owner.backend, params_of(params or {}), at and in_utc(at)
         self._owner.submit(backend, lambda: backend.start(self.name, values, instant))
 
@@ -199,6 +203,3 @@ class TaskQueue(_Named):
 
     async def acancel(self, key: str) -> None:
         await self.handle(key).acancel()
-
-    def _check(self, payload: object) -> None:
-        """Raises TypeError if the function is known and cannot take this payload."""

@@ -2,6 +2,7 @@
 
 import os
 import re
+import sys
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -35,7 +36,15 @@ class Settings:
         return Settings(addresses, token, ca_file, version, volume, folder and os.path.abspath(folder))
 
 
-def inline_by_environment() -> bool:
+def is_always_inline() -> bool:
+    """Django's setting counts for every application of its process, also for one that knows nothing of Django."""
+    django = sys.modules.get("django.conf")
+    if django is not None and (django.settings.configured or "DJANGO_SETTINGS_MODULE" in os.environ):
+        setting = getattr(django.settings, "DKRON_INLINE", False)
+        if not isinstance(setting, bool):
+            raise ValueError(f"DKRON_INLINE: must be True or False, not {setting!r}")
+        if setting:
+            return True
     value = os.environ.get("DKRON_INLINE", "")
     if value.lower() not in ("", "0", "false", "1", "true"):
         raise ValueError(f"DKRON_INLINE: must be true or false, not {value!r}")

@@ -14,6 +14,7 @@ import sys
 import threading
 
 from dkron._app import App
+from dkron._settings import is_always_inline
 from dkron._worker.runner import FunctionRunner
 from dkron._worker.sweeper import mark_descendants
 
@@ -65,7 +66,7 @@ def _load(target: str) -> App:
     app.setup()
     if not app.functions:  # registering none would retire all jobs
         sys.exit(f"{target} has no jobs or tasks; import the modules that declare them")
-    if app.is_always_inline():
+    if is_always_inline():
         sys.exit("DKRON_INLINE is for tests; with it, the tasks that functions add would bypass the servers")
     if app.settings.workspace_volume or any(job.declaration.get("workspace") for job in app.functions.values()):
         if not (app.settings.workspace_volume and app.settings.workspace_dir):

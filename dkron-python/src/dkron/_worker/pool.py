@@ -1,5 +1,6 @@
 """Keeps the worker's child processes, and runs granted functions in them."""
 
+import contextlib
 import logging
 import math
 import os
@@ -23,6 +24,8 @@ KILL_AFTER = 5.0
 _START_TIMEOUT = 300.0
 _START_WARNING = 30.0
 _PREPARE_TIMEOUT = 60.0
+_INTERRUPT_INTERVAL = 0.25
+_MAX_CRASHES = 50
 
 
 class ChildPool:
@@ -41,6 +44,7 @@ class ChildPool:
         self._children: dict[int, ChildProcess] = {}
         self._waiting: deque[Attempt] = deque()
         self._ended: list[Attempt] = []
+        self._crashes: deque[Json] = deque(maxlen=_MAX_CRASHES)  # the next child logs them for the application
         self._backoff = pauses(1, 10)
         self._next_start = 0.0
         self._wanted = 1  # until one has started, so that a broken application prints one traceback
@@ -114,6 +118,9 @@ class ChildPool:
         except OSError as error:
             self._start_failed(str(error))
             return
+        with contextlib.suppress(OSError):  # it has died, which its exit will show
+            child.send({"crashes": [*self._crashes]})
+            self._crashes.clear()
         child.deadline = child.started + _START_WARNING
         self._children[child.pid] = child
         self._selector.register(child.channel, selectors.EVENT_READ, lambda: self._read_messages(child))
@@ -148,6 +155,10 @@ class ChildPool:
         age = time.monotonic() - child.started
         if child.attempt is not None and not child.ending:
             self._stop(child, TIMED_OUT)
+        elif time.monotonic() < child.stopped + KILL_AFTER:
+            child.deadline = min(time.monotonic() + _INTERRUPT_INTERVAL, child.stopped + KILL_AFTER)
+            if child.attempt is not None and child.attempt.end is None:
+                child.interrupt_again()
         elif not child.ready and not child.ending and age < _START_TIMEOUT:
             LOG.warning("a slot is idle: child %d has been importing %s for %d s", child.pid, self._options.target, age)
             child.deadline += _START_WARNING
@@ -157,7 +168,8 @@ class ChildPool:
     def _stop(self, child: ChildProcess, reason: Json) -> None:
         if child.attempt is not None and not child.ending:
             child.attempt.stop_reason = reason
-            child.ending, child.deadline = True, time.monotonic() + KILL_AFTER
+            child.stopped = time.monotonic()
+            child.ending, child.deadline = True, child.stopped + _INTERRUPT_INTERVAL
             child.interrupt()
 
     def _retire(self, child: ChildProcess) -> None:
@@ -240,10 +252,17 @@ class ChildPool:
         if child.attempt is not None:
             if child.attempt.end is None:
                 child.attempt.process_ended({"state": "failed", "error": f"the process of the function {how}"})
+                self._note_crash(child.attempt)
             self._ended.append(child.attempt)
         elif not child.ready and not self._closed:
             hung = time.monotonic() - child.started >= _START_TIMEOUT
             self._start_failed(f"its import has taken more than {_START_TIMEOUT:g} s" if hung else f"it {how}")
+
+    def _note_crash(self, attempt: Attempt) -> None:
+        grant, end = attempt.grant, attempt.end or {}
+        if end["state"] == "failed" and end.get("begun", True):
+            run = {"job": grant["job"], "task": grant.get("task", {}).get("key"), "attempt": grant["attempt"]}
+            self._crashes.append({"method": grant["method"], "fields": run | {"error": end["error"]}})
 
     def _unregister(self, descriptor: int) -> None:
         if descriptor in self._selector.get_map():

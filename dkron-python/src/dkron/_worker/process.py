@@ -51,6 +51,7 @@ class ChildProcess:
         self.attempt: Attempt | None = None
         self.runs = 0
         self.started = time.monotonic()
+        self.stopped = -math.inf  # when its function was first interrupted
         self.deadline = math.inf
         self._groups = {self.pid}
         self._unread = b""
@@ -83,6 +84,10 @@ class ChildProcess:
         self._find_groups()
         os.kill(self.pid, STOP_SIGNAL)
         signal_groups(self._groups, signal.SIGTERM)
+
+    def interrupt_again(self) -> None:
+        """Another thread may have taken the signal, which leaves the function in its blocking call."""
+        os.kill(self.pid, STOP_SIGNAL)
 
     def retire(self) -> None:
         """Lets an idle child exit by itself, with its exit handlers."""

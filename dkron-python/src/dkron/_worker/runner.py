@@ -6,6 +6,7 @@ import dataclasses
 import gc
 import inspect
 import json
+import logging
 import os
 import resource
 import signal
@@ -20,7 +21,7 @@ from dkron._app import App
 from dkron._errors import RunStopped
 from dkron._functions import Job
 from dkron._invocation import awaited, invoke
-from dkron._outcomes import release_frames, stored_texts
+from dkron._outcomes import RUN_LOGGER, log_run, release_frames, stored_texts
 from dkron._run import Run
 from dkron._values import Json
 from dkron._worker.workspaces import open_workspace, touch
@@ -46,13 +47,16 @@ class FunctionRunner:
 
     def serve(self) -> None:
         signal.signal(STOP_SIGNAL, self._interrupt)
+        messages = map(json.loads, self._channel.makefile("rb"))
+        for crash in next(messages, {"crashes": []})["crashes"]:  # before any run, whose output it would become
+            job = self._app.functions.get(crash["method"])
+            log_run(job.failure_logger if job else RUN_LOGGER, logging.ERROR, crash["fields"])
         hello = {"app": self._app.name, "settings": dataclasses.asdict(self._app.settings)}
         self._send(hello | {"jobs": self._app.declarations(), "outbox": self._outbox is not None})
         output = _output_files()
         gc.collect()
         gc.freeze()  # so that the collection after a failure skips the application's modules
-        for line in self._channel.makefile("rb"):
-            message = json.loads(line)
+        for message in messages:
             if "relay" in message and self._outbox is not None:
                 self._outbox.keep_relaying()
                 continue

@@ -25,6 +25,7 @@ from dkron._run import Run
 from dkron._tasks import TaskBackend
 from dkron._values import Json
 from dkron.django._connections import ConnectionTracker
+from dkron.django._inline_change import InlineChange
 from dkron.django._outbox import OutboxBackend
 from dkron.django._table import OutboxTable
 from dkron.django._task_functions import declare_django_tasks
@@ -59,12 +60,6 @@ class DjangoApp(App):
         zone = {"timezone": project.TIME_ZONE} if project.TIME_ZONE else {}
         return [job if parents_of(job) and "schedule" not in job else zone | job for job in super().declarations()]
 
-    def is_always_inline(self) -> bool:
-        setting = getattr(project, "DKRON_INLINE", False)
-        if not isinstance(setting, bool):
-            raise ValueError(f"DKRON_INLINE: must be True or False, not {setting!r}")
-        return setting or super().is_always_inline()
-
     def _connect(self) -> TaskBackend:
         if not apps.is_installed("dkron.django"):
             return super()._connect()
@@ -86,7 +81,7 @@ class DjangoApp(App):
                 raise DkronError(f"this request cannot be part of the open transaction; {remedy}")
             change()
         elif connection.in_atomic_block and connection.commit_on_exit:
-            connection.on_commit(change)
+            connection.on_commit(InlineChange(backend, connection, change))
         else:  # on_commit would connect, which async code may not
             change()
 

@@ -42,7 +42,7 @@ class OutboxPass:
         self._waiting_from: dict[Queue, datetime] = {}
         self._waiting_jobs: set[str] = set()
         self._full_jobs: set[str] = set()
-        self.problem = ""  # why the first of the remaining rows waits
+        self.problems: dict[str, str] = {}  # why the rows of each job wait
         self.has_skipped = False  # another process had a row, and may yet fail to send it
 
     def run(self) -> None:
@@ -167,7 +167,8 @@ class OutboxPass:
             self._refuse(first, str(error))
             return
         (self._full_jobs if error.status == _LIMIT_REACHED else self._waiting_jobs).add(first.name)
-        self.problem = self.problem or f"{first}: {error}{self._servers.hint(error, f'work:{self._table.app}')}"
+        hint = self._servers.hint(error, f"work:{self._table.app}")
+        self.problems.setdefault(first.name, f"{first}: {error}{hint}")
         for change in changes:
             self._hold_back(change)
 

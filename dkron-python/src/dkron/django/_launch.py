@@ -5,6 +5,7 @@ To a worker, each application is an attribute of this module. As a main program,
 
 import json
 import os
+import signal
 import sys
 
 import django
@@ -37,4 +38,5 @@ def __getattr__(attribute: str) -> DjangoApp:
 
 
 if __name__ == "__main__":
+    signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C reaches all processes, and the command ends this one
     autoreload.start_django(autoreload.get_reloader(), _load_project)

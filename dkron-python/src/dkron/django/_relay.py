@@ -17,6 +17,7 @@ _POLL_INTERVAL = 1.0
 _PAUSE_AFTER_PASS = 0.01  # lets the commits of a busy process share a request
 _WARNING_INTERVAL = 60.0
 _EXIT_TIMEOUT = 5.0
+_FORK_TIMEOUT = 15.0
 
 
 class OutboxRelay:
@@ -29,12 +30,21 @@ class OutboxRelay:
         self._reset()
         atexit.register(self._finish)
         if hasattr(os, "register_at_fork"):
-            os.register_at_fork(after_in_child=self._reset)
+            os.register_at_fork(before=self._before_fork, after_in_parent=self._after_fork, after_in_child=self._reset)
 
     def _reset(self) -> None:
         self._news = threading.Condition()
         self._thread: threading.Thread | None = None
         self._woken = self._stays = self._exiting = False
+        self._busy = threading.RLock()
+
+    def _before_fork(self) -> None:
+        """A fork inherits the locks that the thread holds in the database's library, but not the thread."""
+        self._busy.acquire(timeout=_FORK_TIMEOUT)
+
+    def _after_fork(self) -> None:
+        with suppress(RuntimeError):  # the wait has timed out
+            self._busy.release()
 
     def wake(self) -> None:
         with self._news:
@@ -57,7 +67,8 @@ class OutboxRelay:
         is_done = True
         try:
             while self._await_turn(is_done):
-                is_done = self._send_all()
+                with self._busy:
+                    is_done = self._send_all()
                 if not self._exiting:
                     time.sleep(_PAUSE_AFTER_PASS if is_done else _POLL_INTERVAL / 4)
         finally:
@@ -85,12 +96,12 @@ class OutboxRelay:
             if isinstance(error, db.Error):
                 self._close()
             return False
-        if delivery.problem:
-            self._warn(delivery.problem)
-        return not (delivery.problem or delivery.has_skipped)
+        if delivery.problems:
+            self._warn("; ".join([*delivery.problems.values()][:10]))
+        return not (delivery.problems or delivery.has_skipped)
 
     def _close(self) -> None:
-        with suppress(db.Error):  # it is broken already
+        with self._busy, suppress(db.Error):  # it is broken already
             self._table.connection.close()
 
     def _warn(self, problem: str) -> None:
