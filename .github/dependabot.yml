@@ -20,7 +20,7 @@ updates:
       - dependency-name: "org.eclipse.microprofile*"
         update-types: [version-update:semver-major]
   - package-ecosystem: npm
-    directory: /tools/lint
+    directories: [/tools/lint, /dkron-node]
     schedule:
       interval: monthly
   - package-ecosystem: pip

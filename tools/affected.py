@@ -71,7 +71,7 @@ GROUPS = {
     "stores": Group("cluster/Store(Cluster|Examples)IT", STORES + r"|docs/stores"),
 }
 # Files without Java code whose effect on the groups is known: none, unless a group names them.
-INDEPENDENT = re.compile(r"(examples|dkron-python|\.github|tools/(lint|manual))/.*")
+INDEPENDENT = re.compile(r"(examples|dkron-(python|node)|\.github|tools/(lint|manual))/.*")
 
 
 @dataclass(frozen=True)

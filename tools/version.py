@@ -29,6 +29,7 @@ PLACES = (
     (("contrib/helm/dkron/Chart.yaml",), r"(?m:^(?:version|appVersion): )"),
     (("Dockerfile",), r"image\.version="),
     ((PYTHON_PROJECT,), r'(?m:^version = ")'),
+    (("dkron-node/package*.json",), r'"name": "dkron",\s*"version": "'),
 )
 
 

@@ -42,7 +42,7 @@ class VersionTest(unittest.TestCase):
             text = file.read_text(encoding="utf-8")
             if file.suffix == ".md":
                 text = "".join(re.findall(r"(?ms)^ *```.*?^ *```", text))
-            if file.name != "pom.xml" or file.parent != root:  # a dependency may have the same number
+            if file != root / "pom.xml" and file.name != "package-lock.json":  # a dependency may have the same number
                 with self.subTest(file.relative_to(root)):
                     self.assertEqual([line for line in text.splitlines() if old.search(line)], [], "extend PLACES")
 

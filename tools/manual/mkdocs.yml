@@ -84,6 +84,7 @@ nav:
       - From ShedLock, Quartz or JobRunr: docs/java-migration.md
       - Python: docs/python.md
       - Django: docs/django.md
+      - Node.js: docs/node.md
       - Workers in any language: docs/workers.md
       - A minimal worker: examples/python/README.md
       - Generated API clients: docs/clients.md

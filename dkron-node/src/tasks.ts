@@ -1,0 +1,162 @@
+/** Tasks as the API has them, and the routes that change them. */
+
+import { randomUUID } from 'node:crypto';
+import { ApiError, UnavailableError } from './errors.js';
+import type { FailoverClient } from './http.js';
+import type { Texts } from './values.js';
+
+const MAX_BATCH = 1000;
+const MAX_BATCH_BYTES = 512 * 1024; // half of a server's default limit for a request
+
+/** A connection to PostgreSQL, such as a client of the package pg. */
+export interface Queryable {
+    query(sql: string, values: unknown[]): Promise<unknown>;
+}
+
+export interface TaskRequest {
+    key: string;
+    /** As JSON. It is not parsed again, so that the numbers of other writers of the outbox keep their digits. */
+    payload: string;
+    fields: { at?: string; in?: string; partition?: string; params?: Texts };
+}
+
+/** A task as a server sees it. `error`, `reason` and `result` are those of the last attempt that has ended. */
+export interface TaskStatus<R = Texts> {
+    key: string;
+    state: 'scheduled' | 'running' | 'success' | 'failed' | 'cancelled';
+    attempts: number;
+    progress?: number;
+    message?: string;
+    result?: R;
+    reason?: string;
+    error?: string;
+}
+
+export interface StoredTask extends TaskStatus {
+    result_omitted?: boolean;
+    cancel_requested?: boolean;
+    successor_at?: string;
+    changed?: boolean;
+}
+
+/** Where tasks go. Each method takes the short name of their function. */
+export interface Backend {
+    /** Gives for each task whether its key was new, if that is known. */
+    add(
+        name: string,
+        tasks: TaskRequest[],
+        replace: boolean,
+        transaction?: Queryable,
+    ): Promise<(boolean | undefined)[]>;
+    cancel(name: string, key: string, transaction?: Queryable): Promise<void>;
+    start(name: string, params: Texts, at?: string): Promise<void>;
+    /** `isWaiting` says that the caller waits for the task's end, and repeats the call after a failure. */
+    find(name: string, key: string, isWaiting: boolean): Promise<StoredTask | undefined>;
+}
+
+export function checkedKey(key: unknown): string {
+    if (typeof key !== 'string' || !/^(?!\.+$)[\w.:@=+~-]{1,200}$/.test(key)) {
+        throw new TypeError(
+            `a key is a text of 1 to 200 letters, digits and ._:@=+~-, not ${String(key).slice(0, 60)}`,
+        );
+    }
+    return key;
+}
+
+export function taskJson({ key, payload, fields }: TaskRequest): string {
+    return `${JSON.stringify({ ...fields, key }).slice(0, -1)},"payload":${payload}}`;
+}
+
+/** Splits the items into as few requests as a server takes. */
+export function* batches<T>(items: Iterable<T>, json: (item: T) => string, max = MAX_BATCH): Generator<[T[], string]> {
+    let [batch, parts, size] = [[] as T[], [] as string[], 0];
+    for (const item of items) {
+        const part = json(item);
+        const bytes = Buffer.byteLength(part);
+        if (batch.length === max || (batch.length > 0 && size + bytes > MAX_BATCH_BYTES)) {
+            yield [batch, `[${parts.join()}]`];
+            [batch, parts, size] = [[], [], 0];
+        }
+        batch.push(item);
+        parts.push(part);
+        size += bytes;
+    }
+    if (batch.length > 0) {
+        yield [batch, `[${parts.join()}]`];
+    }
+}
+
+export class HttpBackend implements Backend {
+    constructor(
+        readonly app: string,
+        private readonly client: FailoverClient,
+        private readonly retryFor: number,
+    ) {}
+
+    async add(name: string, tasks: TaskRequest[], replace: boolean): Promise<boolean[]> {
+        const created: boolean[] = [];
+        for (const [batch, body] of batches(tasks, taskJson)) {
+            const which = `the task ${batch[0]!.key}${batch.length > 1 ? ` and ${batch.length - 1} more` : ''}`;
+            const what = `adding ${which}${created.length ? `, after ${created.length} that were added` : ''}`;
+            const path = `${name}/tasks${replace ? '?replace' : ''}`;
+            created.push(
+                ...(await this.#change<{ created: boolean }[]>(what, 'POST', path, body)).map((it) => it.created),
+            );
+        }
+        return created;
+    }
+
+    async replace(name: string, task: TaskRequest, id: string): Promise<void> {
+        await this.#change(`replacing ${task.key}`, 'PUT', `${taskPath(name, task.key)}?replace`, taskJson(task), id);
+    }
+
+    async cancel(name: string, key: string, _?: Queryable, id?: string): Promise<void> {
+        try {
+            await this.#change(`cancelling ${key}`, 'DELETE', taskPath(name, key), undefined, id);
+        } catch (error) {
+            const isConflict = error instanceof ApiError && error.kind === 'task-conflict';
+            if (!isConflict || (await this.find(name, key, false))?.state !== 'success') {
+                throw error;
+            }
+        }
+    }
+
+    async start(name: string, params: Texts, at?: string): Promise<void> {
+        await this.#change(`starting ${name}`, 'POST', `${name}/run`, { params, at });
+    }
+
+    /** Reads from the leader: a follower's copy could lack the task, or show the end of the one that it has replaced. */
+    async find(name: string, key: string, isWaiting: boolean, changedBy = ''): Promise<StoredTask | undefined> {
+        const query = `?consistent${changedBy && `&changed_by=${encodeURIComponent(changedBy)}`}`;
+        const path = `/v1/jobs/${this.app}-${taskPath(name, key)}${query}`;
+        try {
+            return await this.client.sendWithRetries<StoredTask>('GET', path, {}, isWaiting ? 0 : this.retryFor);
+        } catch (error) {
+            if (error instanceof ApiError && error.kind === 'not-found') {
+                return undefined;
+            }
+            throw error;
+        }
+    }
+
+    async #change<T>(what: string, method: string, path: string, body: unknown, id: string = randomUUID()): Promise<T> {
+        const request = { body, headers: { 'Idempotency-Key': id, ...(path.endsWith('/run') && ASYNC) } };
+        try {
+            return await this.client.sendWithRetries<T>(method, `/v1/jobs/${this.app}-${path}`, request, this.retryFor);
+        } catch (error) {
+            if (error instanceof ApiError) {
+                const hint = error.status === 404 ? ' Start a worker that has the function first.' : '';
+                throw new ApiError(`${what} was refused: ${error.message}${hint}`, error.status, error.kind);
+            }
+            throw error instanceof UnavailableError
+                ? new UnavailableError(`${what} may or may not have worked: ${error.message}`)
+                : error;
+        }
+    }
+}
+
+const ASYNC = { Prefer: 'respond-async' };
+
+function taskPath(name: string, key: string): string {
+    return `${name}/tasks/${encodeURIComponent(key)}`;
+}

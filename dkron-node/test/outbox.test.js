@@ -1,0 +1,173 @@
+// Tasks in transactions of PostgreSQL, with the table of the manual.
+
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { TaskCancelledError, TaskNotFoundError } from 'dkron';
+import pg from 'pg';
+import { connectionOf, FailoverClient } from '../dist/http.js';
+import { OutboxPass } from '../dist/outbox-pass.js';
+import { HttpBackend } from '../dist/tasks.js';
+import { api, PACKAGE, PATIENCE, Project, startProxy, setting, until } from './support.js';
+
+const pool = new pg.Pool({ connectionString: `postgres://dkron@${setting('DKRON_TEST_POSTGRES')}/dkron` });
+await pool.query('DROP TABLE IF EXISTS dkron_outbox');
+await pool.query(/```sql\n(.*?)```/s.exec(fs.readFileSync(join(PACKAGE, '../docs/node.md'), 'utf8'))[1]);
+after(() => pool.end());
+
+/** Without a worker, rows leave only by `send`, and tasks stay as they have arrived. */
+async function setUp(t) {
+    const project = await Project.create((cleanup) => t.after(cleanup));
+    const proxy = await startProxy(t);
+    const errors = [];
+    const logger = { info() {}, warn() {}, error: (line) => errors.push(line) };
+    const app = project.appWith({ outbox: pool, servers: proxy.url, logger });
+    const servers = new HttpBackend(
+        app.name,
+        new FailoverClient(connectionOf({ servers: proxy.url, token: project.token })),
+        0,
+    );
+    return {
+        app,
+        proxy,
+        errors,
+        add: (key, payload, options, name = 'ship') =>
+            app.queue(name).add(payload, { key, transaction: pool, ...options }),
+        cancel: (key) => app.queue('ship').cancel(key, { transaction: pool }),
+        declare: (jobs) => api('PUT', `/v1/apps/${app.name}/workers/w${jobs.length}`, { tasks: true, jobs }),
+        send: () => new OutboxPass(pool, servers, logger).run(),
+        task: (key) => api('GET', `/v1/jobs/${app.name}-ship/tasks/${key}`),
+        rows: async () =>
+            (await pool.query('SELECT task_key FROM dkron_outbox WHERE app = $1 ORDER BY id', [app.name])).rows.map(
+                (row) => row.task_key,
+            ),
+    };
+}
+
+test('a task runs if its transaction commits, also after an outage, and never after a rollback', async (t) => {
+    const { app, proxy } = await setUp(t);
+    const ran = [];
+    const ship = app.task('ship', (order) => void ran.push(order));
+    proxy.fault = () => 503;
+    await using _worker = app.work();
+    const client = await pool.connect();
+    const tasks = [];
+    for (const end of ['ROLLBACK', 'COMMIT']) {
+        await client.query('BEGIN');
+        tasks.push(await ship.add(end, { transaction: { query: (sql, values) => client.query(sql, values) } }));
+        await client.query(end);
+    }
+    client.release();
+    assert.equal((await tasks[1].status()).state, 'scheduled');
+
+    proxy.fault = () => {};
+
+    await tasks[1].wait(PATIENCE);
+    await assert.rejects(tasks[0].wait(), TaskNotFoundError);
+    await (await ship.add('outside')).wait(PATIENCE);
+    assert.deepEqual(ran, ['COMMIT', 'outside']);
+});
+
+test('a task that a server has does not begin after its cancellation is committed', async (t) => {
+    const { app, proxy, add, cancel, declare, send, task } = await setUp(t);
+    await declare([{ name: 'ship', tasks: {} }]);
+    const handle = await add('key');
+    await send();
+    const ran = [];
+    app.task('ship', () => void ran.push('ran'));
+    const granted = Promise.withResolvers();
+    proxy.fault = (path) => path.endsWith('/tasks/key') && granted.promise; // the cancellation comes after the grant
+    await cancel('key');
+
+    await using _worker = app.work();
+    await until(async () => (await api('GET', `/v1/apps/${app.name}`)).runs?.length > 0 || (await task('key')).error);
+    granted.resolve();
+
+    await assert.rejects(handle.wait(PATIENCE), TaskCancelledError);
+    assert.deepEqual(ran, []);
+});
+
+test('a row that a later one cancels or replaces is never sent', async (t) => {
+    const { app, proxy, add, cancel, declare, send, task, rows } = await setUp(t);
+    await declare([{ name: 'ship', tasks: {} }]);
+    await add('cancelled', 'old');
+    await add('replaced', 'old', { replace: true });
+    const fillers = Array.from({ length: 500 }, (_, number) => ({ key: `filler-${number}`, partition: 'p' }));
+    await app.queue('ship').addMany(fillers, { transaction: pool });
+    await cancel('cancelled');
+    await add('replaced', 'new', { replace: true, delay: '1h' });
+    const latest = Date.now();
+    const bodies = [];
+    proxy.fault = (_, body) => void bodies.push(body);
+
+    await send();
+
+    assert.deepEqual([bodies.some((body) => body.includes('old')), await rows()], [false, []]);
+    assert.deepEqual([(await task('cancelled')).state, (await task('replaced')).payload], ['cancelled', 'new']);
+    assert.ok(Date.parse((await task('replaced')).at) <= latest + 3_600_000);
+    assert.ok(Date.parse((await task('filler-499')).asked_at) <= latest);
+});
+
+test('a row of another writer needs only a payload, and neither a bad one nor a missing job blocks it', async (t) => {
+    const { app, errors, add, declare, send, task, rows } = await setUp(t);
+    await declare([{ name: 'ship', tasks: {} }]);
+    await add('waits', null, {}, 'missing');
+    const requests = {
+        'no-json': '{',
+        'no-payload': '{"order": 17}',
+        'no-id': '{"cancel": true}',
+        'unknown-field': '{"payload": "null", "fields": {"colour": 1}}',
+        good: '{"payload": "17"}',
+    };
+    for (const row of Object.entries(requests)) {
+        await pool.query("INSERT INTO dkron_outbox (app, name, task_key, request) VALUES ($1, 'ship', $2, $3)", [
+            app.name,
+            ...row,
+        ]);
+    }
+
+    assert.match(await send(), /Start a worker/);
+
+    assert.deepEqual([await rows(), errors.length], [['waits', ...Object.keys(requests).slice(0, -1)], 4]);
+    assert.equal((await task('good')).payload, 17);
+    await assert.rejects(app.queue('ship').handle('unknown-field').status(), /stays in dkron_outbox.*colour/);
+});
+
+test('a full job takes what fits, and a waiting replacement frees its room', async (t) => {
+    const { add, cancel, declare, send, task, rows } = await setUp(t);
+    await declare([{ name: 'ship', tasks: { limit: 2 } }]);
+    for (const key of 'abc') {
+        await add(key, null, { partition: 'p' });
+    }
+    assert.match(await send(), /429/);
+    assert.deepEqual(await rows(), ['c']);
+
+    await add('a', 'new', { partition: 'p', replace: true });
+    await send();
+    assert.equal((await task('a')).state, 'cancelled');
+    await cancel('b');
+    await send();
+    await send();
+
+    assert.deepEqual([await rows(), (await task('a')).payload, (await task('c')).state], [[], 'new', 'scheduled']);
+});
+
+test('a row that another process sends is not overtaken', async (t) => {
+    const { app, add, cancel, declare, send, task, rows } = await setUp(t);
+    await declare([{ name: 'ship', tasks: {} }]);
+    await cancel('key');
+    const other = await pool.connect();
+    await other.query('BEGIN');
+    await other.query('DELETE FROM dkron_outbox WHERE app = $1', [app.name]);
+    await add('key', 'after it', { replace: true });
+    await add('unrelated');
+
+    await send();
+    assert.deepEqual(await rows(), ['key', 'key']);
+    await other.query('ROLLBACK');
+    other.release();
+    await send();
+
+    assert.equal((await task('key')).payload, 'after it');
+});
