@@ -23,13 +23,15 @@ export interface AppOptions extends ConnectionOptions {
     logger?: Logger;
 }
 
+/** With the name of its application. While one is open, no App of this process reaches a server. */
+const openInlines = new Map<Inline, string>();
+
 /** Its function `mail` becomes the job `NAME-mail`. Settings that are left out come from the environment. */
 export class App {
     /** @internal */
     readonly registry: Registry;
     readonly #options: AppOptions;
     readonly #inlineForAllTests: Inline;
-    #inline?: Inline;
     #remote?: { client: FailoverClient; servers: HttpBackend; outbox?: Outbox };
 
     constructor(
@@ -85,20 +87,22 @@ export class App {
 
     /** For tests: until it is closed, tasks run as they are added. With `propagate`, a failed one throws there. */
     inline({ propagate = true } = {}): Inline {
-        const before = this.#inline;
-        return (this.#inline = new Inline(
-            this.registry,
-            { remembersKeys: true, propagate },
-            () => (this.#inline = before),
-        ));
+        const inline: Inline = new Inline(this.registry, { remembersKeys: true, propagate }, () =>
+            openInlines.delete(inline),
+        );
+        openInlines.set(inline, this.name);
+        return inline;
     }
 
     readonly #backends: Backends = (transaction) => {
         if (transaction && !this.#options.outbox) {
             throw new DkronError('a task in a transaction needs the option outbox of the App, or nobody would send it');
         }
-        if (this.#inline || isAlwaysInline()) {
-            return this.#inline ?? this.#inlineForAllTests;
+        if (transaction && typeof transaction.query !== 'function') {
+            throw new TypeError('transaction must be an object with a method query(sql, values)');
+        }
+        if (openInlines.size > 0 || isAlwaysInline()) {
+            return [...openInlines].findLast(([, app]) => app === this.name)?.[0] ?? this.#inlineForAllTests;
         }
         const { servers, outbox } = this.#connect();
         return outbox ?? servers;

@@ -1,5 +1,6 @@
 /** Runs tasks, jobs and pipelines in the calling process, for tests. */
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,6 +20,7 @@ type Context = Pick<Grant, 'scheduled_at' | 'scheduled_date'> & Partial<Grant>;
 export class Inline implements Backend, Disposable {
     readonly #tasks = new Map<string, StoredTask>();
     readonly #delayed = new Map<string, [name: string, task: TaskRequest]>();
+    readonly #outcomes = new AsyncLocalStorage<Outcome[]>(); // of the test's call
     #runs = 0;
 
     constructor(
@@ -69,7 +71,7 @@ export class Inline implements Backend, Disposable {
     }
 
     async start(name: string, params: Texts, at?: string): Promise<void> {
-        this.#throwFailure((await this.#run(name, { params }, at))[0]);
+        await this.#propagating(async () => (await this.#run(name, { params }, at))[0]);
     }
 
     async find(name: string, key: string, isWaiting: boolean): Promise<StoredTask | undefined> {
@@ -84,18 +86,25 @@ export class Inline implements Backend, Disposable {
         if (name && task && this.#delayed.delete(id)) {
             const running: StoredTask = { key: task.key, state: 'running', attempts: 1 };
             this.#tasks.set(id, running);
-            const [outcome, attempts] = await this.#run(name, { task, params: task.fields.params });
-            if (this.#tasks.get(id) === running) {
-                // unless it has replaced or cancelled itself
-                this.#tasks.set(id, { ...outcome.report, key: task.key, attempts });
-            }
-            this.#throwFailure(outcome);
+            await this.#propagating(async () => {
+                const [outcome, attempts] = await this.#run(name, { task, params: task.fields.params });
+                // It may have replaced or cancelled itself.
+                if (this.#tasks.get(id) === running) {
+                    this.#tasks.set(id, { ...outcome.report, key: task.key, attempts });
+                }
+                return outcome;
+            });
         }
     }
 
-    #throwFailure({ report, failure }: Outcome): void {
-        if (report.state !== 'success' && this.rules.propagate) {
-            throw failure;
+    /** A failure is thrown to the test, and not into the function that has added the task, which would be retried. */
+    async #propagating(run: () => Promise<Outcome>): Promise<void> {
+        const outer = this.#outcomes.getStore();
+        const outcomes = outer ?? [];
+        outcomes.push(await this.#outcomes.run(outcomes, run));
+        const first = outcomes.find(({ report }) => report.state !== 'success');
+        if (first && !outer && this.rules.propagate) {
+            throw first.failure;
         }
     }
 

@@ -15,10 +15,11 @@ interface Client {
 
 /** A pool of connections to PostgreSQL, as in the package pg. */
 export interface Pool extends Client {
+    on?: Listen;
     connect(): Promise<Client & { release(isBroken?: boolean): void; on?: Listen; off?: Listen }>;
 }
 
-type Listen = (event: 'error', listener: () => void) => unknown;
+type Listen = (event: 'error', listener: (error: Error) => void) => unknown;
 
 export interface Row {
     id: string;

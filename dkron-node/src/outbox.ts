@@ -26,7 +26,10 @@ export class Outbox implements Backend {
         private readonly servers: HttpBackend,
         private readonly atOnce: HttpBackend,
         private readonly logger: Pick<Console, 'warn' | 'error'>,
-    ) {}
+    ) {
+        // Without a listener, a restart of the database ends the process while a connection is idle.
+        pool.on?.('error', (error) => logger.warn(`a connection of the outbox's pool was lost: ${error.message}`));
+    }
 
     async add(name: string, tasks: TaskRequest[], replace: boolean, transaction?: Queryable): Promise<undefined[]> {
         await this.#insert(

@@ -56,9 +56,8 @@ export interface Backend {
 
 export function checkedKey(key: unknown): string {
     if (typeof key !== 'string' || !/^(?!\.+$)[\w.:@=+~-]{1,200}$/.test(key)) {
-        throw new TypeError(
-            `a key is a text of 1 to 200 letters, digits and ._:@=+~-, not ${String(key).slice(0, 60)}`,
-        );
+        const given = `the ${typeof key} ${String(key).slice(0, 60)}`;
+        throw new TypeError(`a key is a string of 1 to 200 letters, digits and ._:@=+~-, not only dots; got ${given}`);
     }
     return key;
 }
@@ -97,7 +96,7 @@ export class HttpBackend implements Backend {
         const created: boolean[] = [];
         for (const [batch, body] of batches(tasks, taskJson)) {
             const which = `the task ${batch[0]!.key}${batch.length > 1 ? ` and ${batch.length - 1} more` : ''}`;
-            const what = `adding ${which}${created.length ? `, after ${created.length} that were added` : ''}`;
+            const what = `adding ${which}${created.length ? ` (the ${created.length} tasks before were added)` : ''}`;
             const path = `${name}/tasks${replace ? '?replace' : ''}`;
             created.push(
                 ...(await this.#change<{ created: boolean }[]>(what, 'POST', path, body)).map((it) => it.created),

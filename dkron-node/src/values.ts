@@ -37,11 +37,11 @@ export function isPlainObject(value: unknown): value is Record<string, unknown> 
 export function stringify(value: unknown): string {
     return JSON.stringify(value ?? null, function (this: Record<string, unknown>, key) {
         const own = this[key]; // before its toJSON
-        if (own instanceof Date) {
+        if (own instanceof Date && !Number.isNaN(own.getTime())) {
             return { 'dkron:datetime': own.toISOString() };
         }
         if (isPlainObject(own)) {
-            // one that only looks like a tagged value must stay an object
+            // One that only looks like a tagged value must stay an object.
             const entries = Object.entries(own).filter(([, each]) => each !== undefined);
             const isTagLike = entries.length === 1 && entries[0]![0].startsWith('dkron:');
             return isTagLike ? { 'dkron:object': entries[0] } : own;
@@ -49,10 +49,11 @@ export function stringify(value: unknown): string {
         if (own === undefined || own === null || Array.isArray(own) || Number.isFinite(own)) {
             return own;
         }
-        if (typeof own === 'string' || typeof own === 'boolean') {
+        if ((typeof own === 'string' && own.isWellFormed()) || typeof own === 'boolean') {
             return own;
         }
-        const kind = typeof own === 'number' ? own : `a ${own.constructor?.name ?? typeof own}`;
+        const kinds: Record<string, unknown> = { Number: own, String: 'half of a character', Date: 'an invalid Date' };
+        const kind = kinds[own.constructor?.name] ?? `a ${own.constructor?.name ?? typeof own}`;
         throw new TypeError(`${kind}${key && ` under the key ${key}`} has no form in JSON; use plain values or a Date`);
     });
 }

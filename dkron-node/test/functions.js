@@ -77,6 +77,7 @@ function assert() {
 }
 
 app.task('isolated', { isolate: true }, (how, run) => {
+    process.send('ready');
     console.log('printed');
     run.log('logged');
     if (how === 'crashes') {

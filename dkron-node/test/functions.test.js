@@ -50,7 +50,7 @@ test('many tasks go in batches, and a repeat adds only the rest', async (t) => {
     proxy.fault = (_, body) => body.includes('many-1000') && 503;
     await assert.rejects(throws.addMany(tasks), {
         constructor: UnavailableError,
-        message: /after 1000 that were added/,
+        message: /the 1000 tasks before were added/,
     });
     proxy.fault = () => {};
 

@@ -34,10 +34,11 @@ test('a wrong task is refused before it is sent', async () => {
     for (const [payload, options, message] of [
         [{ tags: new Set() }, {}, /a Set under the key tags/],
         [10n, {}, /BigInt/],
-        [new Date(NaN), {}, /Invalid time/],
+        [new Date(NaN), {}, /an invalid Date/],
+        [['\ud800'], {}, /half of a character/],
         ['x'.repeat(70_000), {}, /the limit is/],
-        [1, { key: 17 }, /a key is a text/],
-        [1, { key: 'a/b' }, /a key is a text/],
+        [1, { key: 17 }, /a key is a string/],
+        [1, { key: 'a/b' }, /a key is a string/],
         [1, { jobId: 'a' }, /no option jobId/],
         [1, { delay: 'soon' }, /no duration/],
         [1, { delay: 1, at: new Date() }, /either/],
@@ -125,4 +126,25 @@ test('pipelines run inline as on a server', async () => {
         ['2026-01-03 true\n', 'shop-tiles-convert\n'],
     );
     process.chdir(tmpdir());
+});
+
+test('a failure goes to the test, and does not repeat the task that has added the failed one', async () => {
+    const own = new App('family');
+    const ran = [];
+    const child = own.task('child', () => Promise.reject(new Error('naughty')));
+    const parent = own.task('parent', { retries: 2 }, async () => void ran.push(await child.add()));
+    using inline = own.inline();
+
+    await assert.rejects(parent.add(), /naughty/);
+
+    assert.deepEqual([ran.length, inline.tasks(parent)[0].state], [1, 'success']);
+});
+
+test('while the inline mode is open, no other App reaches a server', async () => {
+    using inline = app.inline();
+
+    await new App(app.name, { servers: 'http://127.0.0.1:1', retryFor: 0 }).queue('echo').add();
+    await assert.rejects(new App('other', { servers: 'http://127.0.0.1:1' }).queue('x').add(), /import its module/);
+
+    assert.equal(inline.tasks(echo).length, 1);
 });

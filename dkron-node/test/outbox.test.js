@@ -171,3 +171,24 @@ test('a row that another process sends is not overtaken', async (t) => {
 
     assert.equal((await task('key')).payload, 'after it');
 });
+
+test('a worker outlasts the loss of its idle connections', async (t) => {
+    const project = await Project.create((cleanup) => t.after(cleanup));
+    const own = new pg.Pool({ ...pool.options, application_name: project.name });
+    const warnings = [];
+    t.after(() => own.end());
+    const app = project.appWith({
+        outbox: own,
+        logger: { info() {}, error() {}, warn: (line) => warnings.push(line) },
+    });
+    const ship = app.task('ship', () => 'shipped');
+    await using _worker = app.work();
+    const terminate = 'SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE application_name = $1';
+
+    await until(
+        async () => (await pool.query(terminate, [project.name])) && warnings.some((line) => line.includes('was lost')),
+    );
+
+    const { key } = await ship.add(undefined, { transaction: pool });
+    await until(async () => (await api('GET', `/v1/jobs/${app.name}-ship/tasks/${key}`)).result?.value === 'shipped');
+});

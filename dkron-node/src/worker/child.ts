@@ -11,7 +11,7 @@ const LIFELINE = `setInterval(() => process.ppid === ${Number(process.argv[3])} 
 new Thread(LIFELINE, { eval: true, execArgv: [] }).unref();
 process.on('SIGTERM', () => {}); // service managers send it to all processes at the start of a shutdown
 
-const send = (message: FromChild) => new Promise((resolve) => process.send!(message, undefined, undefined, resolve));
+const send = (dkron: FromChild) => new Promise((resolve) => process.send!({ dkron }, undefined, undefined, resolve));
 const controller = new AbortController();
 process.on('message', (message: ToChild) => {
     if ('stop' in message) {

@@ -39,10 +39,12 @@ export function runIsolated(module: string, grant: Grant, around: Surroundings):
         timer = setTimeout(kill, KILL_AFTER);
     };
     child.on('error', reject); // it could not be started
-    child.on('message', (message: FromChild) => {
-        if ('outcome' in message) {
+    // The application can send messages too, such as the "ready" for a process manager.
+    child.on('message', (envelope: { dkron?: FromChild } | null) => {
+        const message = envelope?.dkron;
+        if (message && 'outcome' in message) {
             outcome = message.outcome;
-        } else {
+        } else if (message) {
             around.progress(message.progress, message.message);
         }
     });

@@ -230,15 +230,13 @@ async function drain(): Promise<void> {
 async function leave(error: string): Promise<void> {
     hasLeft = true;
     if (wasAccepted) {
-        await client
-            .sendWithRetries('DELETE', path, { timeout: 2000 }, 1000)
-            .catch((problem: Error) =>
-                tell({
-                    kind: 'log',
-                    level: 'warn',
-                    text: `the servers were not told that this worker has left: ${problem.message}`,
-                }),
-            );
+        await client.sendWithRetries('DELETE', path, { timeout: 2000 }, 1000).catch((problem: Error) =>
+            tell({
+                kind: 'log',
+                level: 'warn',
+                text: `the servers were not told that this worker has left: ${problem.message}`,
+            }),
+        );
     }
     tell({ kind: 'left', error });
     Atomics.store(shared, LEFT, 1);
