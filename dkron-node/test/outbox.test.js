@@ -192,3 +192,21 @@ test('a worker outlasts the loss of its idle connections', async (t) => {
     const { key } = await ship.add(undefined, { transaction: pool });
     await until(async () => (await api('GET', `/v1/jobs/${app.name}-ship/tasks/${key}`)).result?.value === 'shipped');
 });
+
+test('a replacement holds back only the first steps of a pipeline, and not the handler of a failure', async (t) => {
+    const { app } = await setUp(t);
+    const handled = [];
+    const pipeline = app.pipeline('ship', { tasks: true });
+    pipeline.step('first', async (_, run) => {
+        await pipeline.add('next', { key: run.taskKey, replace: true, delay: '1d' });
+        await until(async () => (await api('GET', `/v1/jobs/${app.name}-ship/tasks/${run.taskKey}`)).successor_at);
+        throw new Error('too late for this one');
+    });
+    pipeline.step('alert', { onFailure: true }, (payload) => void handled.push(payload));
+    await using _worker = app.work();
+
+    const { key } = await pipeline.add('old');
+
+    await until(async () => (await api('GET', `/v1/jobs/${app.name}-ship/tasks/${key}`)).payload === 'next');
+    assert.deepEqual(handled, ['old']);
+});

@@ -246,8 +246,8 @@ export class Worker implements AsyncDisposable {
         const { registry, outbox } = this.#app;
         const definition = registry.functions.get(method);
         check(definition, `the code of ${registry.app} has no function ${method}`);
-        const { pipeline, needs } = definition.declaration;
-        const isFirst = !pipeline || needs?.some((need) => need.job === `${registry.app}-${pipeline}`);
+        const { pipeline, needs, on_failure } = definition.declaration;
+        const isFirst = !pipeline || (!on_failure && needs?.some((need) => need.job === `${registry.app}-${pipeline}`));
         const verdict = outbox && task && isFirst && (await inTime(outbox.verdict(pipeline ?? method, task.key)));
         if (verdict) {
             return { report: verdict === 'late' ? notBegun('the outbox has not responded') : verdict };
