@@ -7,7 +7,7 @@ FILES = {
 INSTALLED_APPS = ["orders", "dkron.django"]
 TIME_ZONE = "Pacific/Chatham"
 DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "db.sqlite", "CONN_MAX_AGE": 0}}
-DATABASES["default"]["OPTIONS"] = {"transaction_mode": "IMMEDIATE", "timeout": 100}
+DATABASES["default"]["OPTIONS"] = {"timeout": 100}
 """,
     "scheduler.py": """
 import os

@@ -26,7 +26,10 @@ DKRON_INLINE = "TESTING" in os.environ
     "orders/__init__.py": "",
     "orders/tasks.py": """
 import decimal, os
+from django.db import transaction
+from django.dispatch import receiver
 from django.tasks import task
+from django.tasks.signals import task_finished
 
 @task
 def send(value=None):
@@ -41,6 +44,15 @@ async def flaky(context):
 @task
 def fails():
     return decimal.Decimal("x")
+
+@task
+def unfinished():
+    transaction.atomic().__enter__()
+
+@receiver(task_finished)
+def finished(task_result, **_):
+    with open("finished", "a") as file:
+        print(task_result.task.name, task_result.status, file=file)
 
 @task(timeout=0.2)
 def hangs():
@@ -72,7 +84,7 @@ def send():
     return "a letter"
 """,
     "web.py": """
-import asyncio, datetime, decimal, dkron, pytest
+import asyncio, datetime, decimal, dkron, pytest, sqlite3
 from django.db import transaction
 from django.tasks import default_task_backend
 from django.tasks.exceptions import InvalidTask, TaskResultDoesNotExist, TaskResultMismatch
@@ -102,7 +114,11 @@ for task, error in [(tasks.crashes, failed), (tasks.fails, decimal.InvalidOperat
     result = ended(task.enqueue())
     assert (result.status, result.errors[0].exception_class) == ("FAILED", error)
 
-with transaction.atomic():
+assert ended(tasks.unfinished.enqueue()).status == "FAILED"
+assert [line for line in open("finished") if "unfinished" in line] == ["unfinished FAILED\\n"]
+
+with transaction.atomic():  # it has the lock for writing, so the relay cannot write between its read and its write
+    pytest.raises(sqlite3.OperationalError, sqlite3.connect("db.sqlite", timeout=0).execute, "BEGIN IMMEDIATE")
     dropped = tasks.send.enqueue()
     dropped.refresh()
     transaction.set_rollback(True)

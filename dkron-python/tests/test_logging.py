@@ -23,7 +23,7 @@ def configures(console):
 def charge():
     card = "4111" * 4
     logging.getLogger("shop").debug("charging %s", card)
-    raise ValueError(f"declined {card}")
+    raise ValueError(f"declined {card}".ljust(975) + card)  # the error's limit falls within the second one
 """
 
 
@@ -48,6 +48,7 @@ def test_a_handler_gets_the_failure_and_nothing_that_its_filter_masks_is_stored(
 
 
 def test_a_handler_that_prints_is_the_only_source_of_records_and_tracebacks(project):
-    _, output = failed_charge(project, console=True)
+    handle, output = failed_charge(project, console=True)
 
     assert (output.count("DEBUG:shop:charging ****"), output.count("Traceback")) == (1, 1)
+    assert "ValueError: declined ****" in output and "4111" not in output + handle.status().error

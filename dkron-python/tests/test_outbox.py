@@ -12,13 +12,13 @@ import pytest
 from django.conf import settings
 from django.core.management import call_command
 from django.db import connections, transaction
-from support import PATIENCE
+from support import PATIENCE, until
 
 import dkron
 from dkron._http import FailoverClient
 from dkron._remote import HttpBackend
 from dkron._settings import Settings
-from dkron.django import _outbox
+from dkron.django import _outbox, _relay
 from dkron.django._changes import cancellation, scheduling
 from dkron.django._delivery import OutboxPass
 from dkron.django._outbox import OutboxBackend
@@ -54,10 +54,10 @@ class Outbox:
 
     def add(self, key, payload=None, name="ship", replace=False, **options):
         task = dkron.NewTask(payload, key=key, **options)
-        self.table.insert(name, [(key, scheduling(task, replace, datetime.now(UTC)))])
+        self.table.insert(name, [(key, scheduling(task, replace, datetime.now(UTC), secrets.token_hex()))])
 
     def cancel(self, key):
-        self.table.insert("ship", [(key, cancellation(datetime.now(UTC)))])
+        self.table.insert("ship", [(key, cancellation(datetime.now(UTC), secrets.token_hex()))])
 
     def send(self):
         delivery = OutboxPass(self.table, self.servers)
@@ -193,7 +193,7 @@ def test_a_row_that_another_process_sends_is_not_overtaken(databases, project, p
 
     def send_elsewhere():
         try:
-            return outbox.send().has_skipped
+            return outbox.send().skipped
         finally:
             connections.close_all()
 
@@ -223,6 +223,48 @@ def test_a_granted_task_does_not_begin_after_a_committed_change(outbox, monkeypa
 
     assert held["begun"] is False and "waits in dkron_outbox" in json.dumps(held)
     assert backend.verdict("ship", "key")["state"] == "cancelled"
+
+
+def finish(outbox, key):
+    server, worker = outbox.project.server, f"/v1/apps/{outbox.project.name}/workers/{outbox.project.workers().pop()}"
+    outbox.project.app.queue("ship").schedule(key=key)
+    (offer,) = server.call("POST", f"{worker}/poll", {"slots": 1})["offers"]
+    server.call("POST", f"{worker}/claims", {"token": "12345678", "runs": [offer["id"]]})
+    server.call("POST", f"{worker}/reports", {"reports": [{"id": offer["id"], "state": "success"}]})
+    outbox.project.app.queue("ship").handle(key).wait(PATIENCE)
+
+
+def test_a_replacement_that_never_reaches_a_server_does_not_get_the_old_result(outbox, monkeypatch):
+    backend = OutboxBackend(outbox.table, outbox.servers, outbox.servers)
+    monkeypatch.setattr(backend._relay, "wake", lambda: None)
+    finish(outbox, "key")
+
+    with transaction.atomic(outbox.table.database):
+        (rolled_back,) = backend.add("ship", [dkron.NewTask(key="key")], replace=True)
+        transaction.set_rollback(True, outbox.table.database)
+    (refused,) = backend.add("ship", [dkron.NewTask(key="key", params={"colour": "red"})], replace=True)
+    outbox.send()
+
+    assert backend.find("ship", "key", receipt=rolled_back) is None
+    with pytest.raises(dkron.ApiError, match="refused.*colour"):
+        backend.find("ship", "key", receipt=refused)
+    (corrected,) = backend.add("ship", [dkron.NewTask(key="key", delay="1h")], replace=True)
+    outbox.send()
+    assert backend.find("ship", "key", receipt=corrected).state == "scheduled"
+
+
+@pytest.mark.parametrize("lock", ["LOCK TABLE dkron_outbox", "SELECT * FROM dkron_outbox FOR UPDATE"])
+def test_a_lock_that_holds_rows_back_causes_a_warning(databases, project, proxy, monkeypatch, caplog, lock):
+    monkeypatch.setattr(_relay, "_STALL", 0.5)
+    outbox = Outbox(project, proxy, "postgres")
+    outbox.add("key", replace=True)
+
+    with transaction.atomic("postgres"), outbox.table.connection.cursor() as cursor:
+        cursor.execute(lock)
+        _relay.OutboxRelay(outbox.table, outbox.servers).wake()
+        until(lambda: "is the table or one of its rows locked?" in caplog.text)
+
+    until(lambda: outbox.task("key"))
 
 
 def test_a_fork_waits_until_the_relay_has_left_the_database(outbox, proxy):

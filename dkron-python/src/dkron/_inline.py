@@ -21,7 +21,7 @@ from dkron._invocation import invoke
 from dkron._outcomes import Outcome, release_frames
 from dkron._pipelines import Pipeline
 from dkron._run import Run
-from dkron._tasks import NewTask, TaskBackend, TaskStatus
+from dkron._tasks import NewTask, Receipt, TaskBackend, TaskStatus
 from dkron._values import Json, in_utc
 
 
@@ -57,7 +57,7 @@ class InlineBackend(TaskBackend):
         self._due: list[tuple[str, NewTask]] = []
         self._holding = False
 
-    def add(self, name: str, tasks: Sequence[NewTask], replace: bool) -> list[bool]:
+    def add(self, name: str, tasks: Sequence[NewTask], replace: bool) -> list[Receipt]:
         if "tasks" not in self._declaration(name):
             raise ApiError(f"{name} takes no tasks; declare it with @app.task", 409, "task-conflict")
         created = [not self._remembers_keys or (name, task.key) not in self._statuses for task in tasks]
@@ -70,7 +70,7 @@ class InlineBackend(TaskBackend):
             if "in" not in task.fields and (at is None or datetime.fromisoformat(at) <= datetime.now(UTC)):
                 self._due.append((name, task))
         self._run_due()
-        return created
+        return [Receipt(each) for each in created]
 
     def apply(self, change: Callable[[], None], *, run_due: bool) -> None:
         """Makes one of several changes that were committed together."""
@@ -98,7 +98,9 @@ class InlineBackend(TaskBackend):
         self._delayed.pop((name, key), None)
         self._statuses[name, key] = known if known.state == "success" else dataclasses.replace(known, state="cancelled")
 
-    def find(self, name: str, key: str, retry_for: float = math.inf) -> TaskStatus | None:
+    def find(
+        self, name: str, key: str, retry_for: float = math.inf, receipt: Receipt | None = None
+    ) -> TaskStatus | None:
         return self._statuses.get((name, key))
 
     def before_wait(self, name: str, key: str) -> None:

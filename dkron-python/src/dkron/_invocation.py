@@ -7,7 +7,7 @@ from typing import Any
 
 from dkron._errors import NoRetryError
 from dkron._functions import Job
-from dkron._outcomes import Outcome, failed, log_failure
+from dkron._outcomes import RUN_LOGGER, Outcome, failed, log_failure, masked_tracebacks
 from dkron._run import Run
 
 # Calls a function, and awaits its value if it is async.
@@ -26,13 +26,24 @@ def invoke(job: Job[..., Any], run: Run, context: AbstractContextManager[None], 
                 outcome = failed(error)
                 raise
             finally:  # within the interceptors, whose context an error tracker may add to its report
-                reported = outcome.failure
-                job.ended(run, outcome)
+                if (reported := outcome.failure) is not None:
+                    _report_failure(job, run, outcome)
     except BaseException as error:
         outcome = failed(error)
-    if outcome.failure is not None and outcome.failure is not reported:
-        log_failure(run, outcome.failure)
+        if reported is None:
+            _report_failure(job, run, outcome)
+        elif error is not reported:
+            with masked_tracebacks(RUN_LOGGER):
+                log_failure(run, error)
+    else:
+        if reported is None:  # only now, since an interceptor can still fail the run
+            job.ended(run, outcome)
     return outcome
+
+
+def _report_failure(job: Job[..., Any], run: Run, outcome: Outcome) -> None:
+    with masked_tracebacks(job.failure_logger):
+        job.ended(run, outcome)
 
 
 def _returned(job: Job[..., Any], value: object, run: Run) -> Outcome:

@@ -1,10 +1,13 @@
 """How an attempt has ended, and what becomes of its exception."""
 
+import copy
+import functools
 import logging
 import os
 import sys
 import traceback
 from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from types import TracebackType
@@ -25,11 +28,12 @@ class Outcome:
 
 
 def failed(error: BaseException) -> Outcome:
+    """The error has its full length, since a filter may not recognise a secret that is cut off."""
     try:
         text = str(error)
     except Exception:
         text = "its message cannot be printed"
-    report: Json = {"state": "failed", "error": f"{_class_name(error)}: {text}".removesuffix(": ")[:1000]}
+    report: Json = {"state": "failed", "error": f"{_class_name(error)}: {text}".removesuffix(": ")}
     if isinstance(error, NoRetryError):
         report["retry"] = False
     elif isinstance(error, RetryAtError):
@@ -69,6 +73,35 @@ def log_run(logger: str, level: int, fields: Json, error: BaseException | None =
         print(f"the failure could not be logged: {problem!r}", file=sys.stderr)
 
 
+@contextmanager
+def masked_tracebacks(logger: str) -> Iterator[None]:
+    """Filters usually mask only a record's message. But the traceback that a handler prints is stored too."""
+    source = logging.getLogger(logger)
+    with ExitStack() as undo:
+        for handler in filter(_is_console, _handlers(source)):
+            mask = functools.partial(_with_masked_traceback, source, handler.formatter or logging.Formatter())
+            handler.addFilter(mask)
+            undo.callback(handler.removeFilter, mask)
+        yield
+
+
+def _with_masked_traceback(
+    source: logging.Logger, formatter: logging.Formatter, record: logging.LogRecord
+) -> logging.LogRecord:
+    """Gives a copy, so that other handlers, such as that of an error tracker, still get the exception."""
+    if not record.exc_info:
+        return record
+    text = record.exc_text or formatter.formatException(record.exc_info)
+    try:
+        masked = _filtered(source, source.makeRecord(source.name, record.levelno, "", 0, text, (), None))[0]
+    except Exception as problem:
+        masked = f"the traceback is withheld, since a log filter raised {problem!r}"
+    if masked != text:
+        record = copy.copy(record)
+        record.exc_info, record.exc_text = None, masked
+    return record
+
+
 def stored_texts(logger: str, run: Run, outcome: Outcome) -> tuple[str, str]:
     """The error and the traceback of a failure, as masked by the filters that its log record has passed.
 
@@ -91,12 +124,10 @@ def stored_texts(logger: str, run: Run, outcome: Outcome) -> tuple[str, str]:
 def _filtered(logger: logging.Logger, record: logging.LogRecord) -> tuple[str, bool]:
     """The message after all filters, and whether such a record reaches standard output or error."""
     record, logged = _apply_filters(logger, record)
-    handlers = list(_handlers(logger)) or filter(None, [logging.lastResort])
     printed = False
-    for handler in handlers:
+    for handler in _handlers(logger):
         record, passed = _apply_filters(handler, record)
-        is_console = getattr(handler, "stream", None) in (sys.stdout, sys.stderr)
-        printed |= is_console and passed and record.levelno >= handler.level
+        printed |= _is_console(handler) and passed and record.levelno >= handler.level
     return record.getMessage(), printed and logged and logger.isEnabledFor(record.levelno)
 
 
@@ -110,10 +141,16 @@ def _apply_filters(owner: logging.Filterer, record: logging.LogRecord) -> tuple[
     return record, passed
 
 
-def _handlers(logger: logging.Logger | None) -> Iterator[logging.Handler]:
+def _handlers(logger: logging.Logger | None) -> list[logging.Handler]:
+    handlers: list[logging.Handler] = []
     while logger is not None:
-        yield from logger.handlers
+        handlers += logger.handlers
         logger = logger.parent if logger.propagate else None
+    return handlers or [*filter(None, [logging.lastResort])]
+
+
+def _is_console(handler: logging.Handler) -> bool:
+    return getattr(handler, "stream", None) in (sys.stdout, sys.stderr)
 
 
 def release_frames(error: BaseException) -> None:

@@ -1,7 +1,7 @@
 """Pipelines that are declared in code."""
 
 import inspect
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any, Protocol, overload
 
 from dkron._codec import result_of
@@ -9,6 +9,7 @@ from dkron._declarations import checked_name, declaration, full_name, parents_of
 from dkron._functions import Job, signature_of
 from dkron._queues import Startable, TaskHandle, TaskOwner, TaskQueue
 from dkron._run import Run
+from dkron._tasks import NewTask
 from dkron._values import Json
 
 
@@ -103,9 +104,12 @@ class Pipeline(Startable, TaskQueue):
     async def adelay(self, **arguments: object) -> TaskHandle:
         return await self.aschedule(arguments)
 
-    def _check(self, payload: object) -> None:
-        if payload is not None and "tasks" not in self.declaration:
+    def schedule_many(self, tasks: Iterable[NewTask], *, replace: bool = False) -> list[TaskHandle]:
+        if "tasks" not in self.declaration:
             raise TypeError(f"the pipeline {self.name} takes no tasks; declare it with tasks=True, or call start()")
+        return super().schedule_many(tasks, replace=replace)
+
+    def _check(self, payload: object) -> None:
         for step in self.steps:
             step.call_with(None, payload)
         for name in payload if isinstance(payload, dict) else ():

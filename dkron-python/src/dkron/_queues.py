@@ -18,7 +18,7 @@ from dkron._errors import (
     WaitTimeoutError,
 )
 from dkron._http import pauses
-from dkron._tasks import NewTask, TaskBackend, TaskStatus, check_key
+from dkron._tasks import NewTask, Receipt, TaskBackend, TaskStatus, check_key
 from dkron._values import Duration, in_utc, seconds
 
 
@@ -56,7 +56,7 @@ class TaskHandle:
         self._backend = owner.backend  # as it is now: a commit can come after the end of the inline mode
         self._name = name
         self._unsent = unsent
-        self._created: bool | None = None
+        self._receipt = Receipt()
         self.key = check_key(key)
 
     def __repr__(self) -> str:
@@ -67,7 +67,7 @@ class TaskHandle:
         """Whether adding the task found its key new; None if this handle has not added it."""
         if self._backend.joins_transactions:  # None would pass for "the key was known"
             raise DkronError(f"{self!r} goes through the outbox, so nobody learns whether its key was new")
-        return self._created
+        return self._receipt.created
 
     def status(self) -> TaskStatus:
         return self._read(math.inf)
@@ -121,9 +121,9 @@ class TaskHandle:
     def _read(self, retry_for: float) -> TaskStatus:
         if self._unsent:
             raise DkronError(f"{self!r} has not been sent, as before the commit of its transaction or after a rollback")
-        status = self._backend.find(self._name, self.key, retry_for)
+        status = self._backend.find(self._name, self.key, retry_for, self._receipt)
         if status is None:
-            raise TaskNotFoundError(f"{self!r} is unknown; a task is forgotten 24 hours after its success")
+            raise TaskNotFoundError(f"{self!r} is unknown: never sent, or forgotten 24 hours after its success")
         return status
 
     def _result(self, status: TaskStatus) -> dict[str, Any]:
@@ -185,8 +185,8 @@ class TaskQueue(_Named):
         backend = self._owner.backend
 
         def add() -> None:
-            for handle, created in zip(handles, backend.add(self.name, wanted, replace), strict=True):
-                handle._created, handle._unsent = created, False
+            for handle, receipt in zip(handles, backend.add(self.name, wanted, replace), strict=True):
+                handle._receipt, handle._unsent = receipt, False
 
         _change(self._owner, backend, add)
         return handles

@@ -8,7 +8,7 @@ from urllib.parse import quote
 
 from dkron._errors import ApiError, UnavailableError
 from dkron._http import Body, FailoverClient
-from dkron._tasks import NewTask, TaskBackend, TaskStatus, task_json
+from dkron._tasks import NewTask, Receipt, TaskBackend, TaskStatus, task_json
 from dkron._values import Json
 
 _MAX_BATCH = 1000
@@ -21,7 +21,7 @@ class HttpBackend(TaskBackend):
         self._client = client
         self._retry_for = retry_for
 
-    def add(self, name: str, tasks: Sequence[NewTask], replace: bool) -> list[bool]:
+    def add(self, name: str, tasks: Sequence[NewTask], replace: bool) -> list[Receipt]:
         created: list[bool] = []
         for batch, body in batches(tasks, lambda task: task_json(task.key, task.payload_json, task.fields)):
             which = f"the task {batch[0].key}" + (f" and {len(batch) - 1} more" if len(batch) > 1 else "")
@@ -33,7 +33,7 @@ class HttpBackend(TaskBackend):
             except ApiError as error:
                 hint = self.hint(error, f"work:{self._app}")
                 raise ApiError(f"cannot add {which}{before}: {error}{hint}", error.status, error.kind) from error
-        return created
+        return [Receipt(each) for each in created]
 
     def add_batch(self, name: str, body: bytes, replace: bool = False) -> list[bool]:
         stored = self._change("POST", self._path(name) + ("?replace" if replace else ""), body)
@@ -65,7 +65,9 @@ class HttpBackend(TaskBackend):
             if task is None or task.state != "success":
                 raise
 
-    def find(self, name: str, key: str, retry_for: float = math.inf) -> TaskStatus | None:
+    def find(
+        self, name: str, key: str, retry_for: float = math.inf, receipt: Receipt | None = None
+    ) -> TaskStatus | None:
         task = self.read(name, key, retry_for)
         return None if task is None else TaskStatus.of(task)
 

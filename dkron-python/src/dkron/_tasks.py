@@ -93,6 +93,15 @@ class TaskStatus:
         return TaskStatus(**fields)
 
 
+@dataclass(frozen=True)
+class Receipt:
+    """What adding a task has told. A server says whether the key was new, and the outbox gives its row's request id."""
+
+    created: bool | None = None
+    request_id: str = ""
+    replaces: bool = False
+
+
 class TaskBackend(ABC):
     """Where tasks go. Each method takes the short name of their function."""
 
@@ -100,8 +109,7 @@ class TaskBackend(ABC):
     joins_transactions = False
 
     @abstractmethod
-    def add(self, name: str, tasks: Sequence[NewTask], replace: bool) -> Sequence[bool | None]:
-        """Returns for each task whether its key was new, if that is known."""
+    def add(self, name: str, tasks: Sequence[NewTask], replace: bool) -> list[Receipt]: ...
 
     @abstractmethod
     def start(self, name: str, params: Mapping[str, str], at: datetime | None) -> None: ...
@@ -110,7 +118,10 @@ class TaskBackend(ABC):
     def cancel(self, name: str, key: str) -> None: ...
 
     @abstractmethod
-    def find(self, name: str, key: str, retry_for: float = math.inf) -> TaskStatus | None: ...
+    def find(
+        self, name: str, key: str, retry_for: float = math.inf, receipt: Receipt | None = None
+    ) -> TaskStatus | None:
+        """With a receipt, it does not give a task that the change was meant to replace."""
 
     def before_wait(self, name: str, key: str) -> None:  # noqa: B027 - a server needs no notice
         """Is told that somebody waits for this task. Raises if the wait could never end."""

@@ -2,7 +2,6 @@
 
 import json
 import re
-import uuid
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import NoReturn
@@ -39,20 +38,20 @@ class Change:
         return f"id={self.row} name={self.name!r} key={self.key!r}"
 
 
-def scheduling(task: NewTask, replace: bool, now: datetime) -> str:
+def scheduling(task: NewTask, replace: bool, now: datetime, request_id: str) -> str:
     """The column `request`. A delay becomes a time, so that it does not move while the row waits."""
     fields = dict(task.fields)
     if "in" in fields:
         fields["at"] = (now + timedelta(seconds=seconds(fields.pop("in")))).isoformat()
-    return _request({"fields": fields, "payload": task.payload_json, "replace": replace}, now)
+    return _request({"fields": fields, "payload": task.payload_json, "replace": replace}, now, request_id)
 
 
-def cancellation(now: datetime) -> str:
-    return _request({"cancel": True}, now)
+def cancellation(now: datetime, request_id: str) -> str:
+    return _request({"cancel": True}, now, request_id)
 
 
-def _request(change: Json, now: datetime) -> str:
-    return json.dumps(change | {"id": str(uuid.uuid4()), "written": now.isoformat()}, separators=(",", ":"))
+def _request(change: Json, now: datetime, request_id: str) -> str:
+    return json.dumps(change | {"id": request_id, "written": now.isoformat()}, separators=(",", ":"))
 
 
 def parse(row: int, name: str, key: str, request: str) -> Change:

@@ -43,7 +43,7 @@ class OutboxPass:
         self._waiting_jobs: set[str] = set()
         self._full_jobs: set[str] = set()
         self.problems: dict[str, str] = {}  # why the rows of each job wait
-        self.has_skipped = False  # another process had a row, and may yet fail to send it
+        self.skipped: int | None = None  # the first row that another process had, and may yet fail to send
 
     def run(self) -> None:
         """Raises UnavailableError if no server responds."""
@@ -113,7 +113,7 @@ class OutboxPass:
             self._free_room(change)
             return
         if not taken and self._table.is_pending(change):
-            self.has_skipped = True
+            self.skipped = self.skipped or change.row
             self._hold_back(change)
 
     def _body(self, change: Change) -> bytes:

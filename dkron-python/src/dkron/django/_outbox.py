@@ -3,6 +3,7 @@
 import functools
 import math
 import time
+import uuid
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime
@@ -13,7 +14,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from dkron._errors import ApiError, DkronError
 from dkron._http import pauses
 from dkron._remote import HttpBackend
-from dkron._tasks import NewTask, TaskBackend, TaskStatus
+from dkron._tasks import NewTask, Receipt, TaskBackend, TaskStatus
 from dkron._values import Json
 from dkron.django._changes import cancellation, scheduling
 from dkron.django._relay import OutboxRelay
@@ -33,13 +34,13 @@ class OutboxBackend(TaskBackend):
         self._at_once = at_once
         self._relay = OutboxRelay(table, at_once)
 
-    def add(self, name: str, tasks: Sequence[NewTask], replace: bool) -> list[None]:
-        now = datetime.now(UTC)
-        self._store(name, [(task.key, scheduling(task, replace, now)) for task in tasks])
-        return [None] * len(tasks)
+    def add(self, name: str, tasks: Sequence[NewTask], replace: bool) -> list[Receipt]:
+        now, ids = datetime.now(UTC), {task.key: str(uuid.uuid4()) for task in tasks}
+        self._store(name, [(task.key, scheduling(task, replace, now, ids[task.key])) for task in tasks])
+        return [Receipt(request_id=each, replaces=replace) for each in ids.values()]
 
     def cancel(self, name: str, key: str) -> None:
-        self._store(name, [(key, cancellation(datetime.now(UTC)))])
+        self._store(name, [(key, cancellation(datetime.now(UTC), str(uuid.uuid4())))])
 
     def _store(self, name: str, requests: list[tuple[str, str]]) -> None:
         self._table.insert(name, requests)
@@ -49,18 +50,27 @@ class OutboxBackend(TaskBackend):
     def start(self, name: str, params: Mapping[str, str], at: datetime | None) -> None:
         self._servers.start(name, params, at)
 
-    def find(self, name: str, key: str, retry_for: float = math.inf) -> TaskStatus | None:
+    def find(
+        self, name: str, key: str, retry_for: float = math.inf, receipt: Receipt | None = None
+    ) -> TaskStatus | None:
         """Reads the table first: a row disappears only after a server has stored it."""
+        own = receipt or Receipt()
         rows = self._table.changes_of(name, key)
+        for change, refusal in rows:
+            if refusal is not None and own.request_id and change.request_id == own.request_id:
+                raise _refused(key, refusal)
         pending = [change for change, refusal in rows if refusal is None]
         if pending and pending[-1].schedules:
             return TaskStatus(key, "scheduled")
-        status = self._servers.find(name, key, retry_for)
-        if status is None and pending:
+        task = self._servers.read(name, key, retry_for, changed_by=own.request_id if own.replaces else "")
+        # If the replacement was rolled back or superseded, the server's result belongs to other work.
+        if task is not None and (task.get("changed", True) or task["state"] == "cancelled"):
+            return TaskStatus.of(task)
+        if pending:
             return TaskStatus(key, "cancelled" if pending[-1].overrides else "scheduled")
-        if status is None and rows:
-            raise ApiError(f"the task {key} was refused, and stays in dkron_outbox: {rows[-1][1]}", 400, "invalid-task")
-        return status
+        if rows and not own.request_id:
+            raise _refused(key, rows[-1][1])
+        return None
 
     def before_wait(self, name: str, key: str) -> None:
         connection = self._table.connection
@@ -99,6 +109,10 @@ class OutboxBackend(TaskBackend):
         connection: BaseDatabaseWrapper = db.connections.create_connection(self._table.database)
         connection.settings_dict = connection.settings_dict | {"AUTOCOMMIT": True}
         return connection
+
+
+def _refused(key: str, refusal: str | None) -> ApiError:
+    return ApiError(f"the task {key} was refused, and stays in dkron_outbox: {refusal}", 400, "invalid-task")
 
 
 def _commits_by_hand(connection: BaseDatabaseWrapper) -> bool:

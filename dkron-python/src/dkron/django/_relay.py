@@ -16,6 +16,7 @@ from dkron.django._table import OutboxTable
 _POLL_INTERVAL = 1.0
 _PAUSE_AFTER_PASS = 0.01  # lets the commits of a busy process share a request
 _WARNING_INTERVAL = 60.0
+_STALL = 10.0
 _EXIT_TIMEOUT = 5.0
 _FORK_TIMEOUT = 15.0
 
@@ -37,6 +38,8 @@ class OutboxRelay:
         self._thread: threading.Thread | None = None
         self._woken = self._stays = self._exiting = False
         self._busy = threading.RLock()
+        self._unfinished_since = math.inf
+        self._skipped: int | None = None
 
     def _before_fork(self) -> None:
         """A fork inherits the locks that the thread holds in the database's library, but not the thread."""
@@ -55,6 +58,7 @@ class OutboxRelay:
                 try:
                     thread.start()
                     self._thread = thread
+                    threading.Thread(target=self._watch, args=[thread], name="dkron-outbox-watch", daemon=True).start()
                 except RuntimeError as error:  # the row is committed, so the caller must not fail
                     self._warn(f"a worker has to send them, since no thread can be started: {error}")
 
@@ -74,6 +78,13 @@ class OutboxRelay:
         finally:
             self._close()
 
+    def _watch(self, thread: threading.Thread) -> None:
+        """Only warns. Giving up on a query would leave it waiting in the database, and use up its connections."""
+        while thread.is_alive():
+            if time.monotonic() - self._unfinished_since > _STALL:
+                self._warn(f"sending has taken more than {_STALL:g} s; is the table or one of its rows locked?")
+            thread.join(_POLL_INTERVAL)
+
     def _await_turn(self, is_done: bool) -> bool:
         with self._news:
             self._news.wait_for(lambda: self._woken or self._exiting, _POLL_INTERVAL)
@@ -86,6 +97,7 @@ class OutboxRelay:
     def _send_all(self) -> bool:
         """Returns False if rows may remain."""
         delivery = OutboxPass(self._table, self._servers)
+        self._unfinished_since = min(self._unfinished_since, time.monotonic())
         try:
             self._table.connection.queries_log.clear()  # with DEBUG, they are kept
             if not self._table.connection.get_autocommit():
@@ -96,9 +108,13 @@ class OutboxRelay:
             if isinstance(error, db.Error):
                 self._close()
             return False
+        finally:
+            if delivery.skipped is None or delivery.skipped != self._skipped:
+                self._unfinished_since = math.inf
+            self._skipped = delivery.skipped
         if delivery.problems:
             self._warn("; ".join([*delivery.problems.values()][:10]))
-        return not (delivery.problems or delivery.has_skipped)
+        return not (delivery.problems or delivery.skipped)
 
     def _close(self) -> None:
         with self._busy, suppress(db.Error):  # it is broken already
