@@ -8,7 +8,7 @@ import type { Declaration, Named } from './declarations.js';
 import { ApiError, DkronError } from './errors.js';
 import type { Registry } from './functions.js';
 import { type Definition, failed, type Grant, invoke, type Outcome } from './run.js';
-import type { Backend, StoredTask, TaskRequest } from './tasks.js';
+import type { Backend, Receipt, StoredTask, TaskRequest } from './tasks.js';
 import { paramsOf, type Texts } from './values.js';
 
 type Context = Pick<Grant, 'scheduled_at' | 'scheduled_date'> & Partial<Grant>;
@@ -47,7 +47,7 @@ export class Inline implements Backend, Disposable {
         }
     }
 
-    async add(name: string, tasks: TaskRequest[], replace: boolean): Promise<boolean[]> {
+    async add(name: string, tasks: TaskRequest[], replace: boolean): Promise<Receipt[]> {
         if (!this.#declaration(name).tasks) {
             throw new ApiError(`${name} takes no tasks`, 409, 'task-conflict');
         }
@@ -60,7 +60,7 @@ export class Inline implements Backend, Disposable {
         for (const { key } of added.filter(({ fields }) => !fields.in && !(Date.parse(fields.at ?? '') > Date.now()))) {
             await this.#runTask(`${name}/${key}`);
         }
-        return created;
+        return created.map((isNew) => ({ created: isNew }));
     }
 
     async cancel(name: string, key: string): Promise<void> {
@@ -191,7 +191,7 @@ export class Inline implements Backend, Disposable {
         const values = Object.entries(params).map(([key, rules]) => [key, context.params?.[key] ?? rules.default]);
         const id = String(++this.#runs);
         const grant = { ...context, id, run_id: id, method: name, job: `${this.registry.app}-${name}`, timeout_ms: 0 };
-        const around = { signal: new AbortController().signal, workspace, output: () => {}, progress: () => {} };
+        const runContext = { signal: new AbortController().signal, workspace, output: () => {}, progress: () => {} };
         for (let attempt = 1; ; attempt++) {
             const own = {
                 ...grant,
@@ -199,7 +199,7 @@ export class Inline implements Backend, Disposable {
                 last_attempt: attempt > retries,
                 params: paramsOf(Object.fromEntries(values)),
             };
-            const outcome = await invoke(definition, own, around);
+            const outcome = await invoke(definition, own, runContext);
             if (outcome.report.state === 'success' || attempt > retries || outcome.report.retry === false) {
                 return [outcome, attempt];
             }

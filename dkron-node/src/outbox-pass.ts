@@ -85,7 +85,9 @@ export class OutboxPass {
     readonly #waitingFrom = new Map<string, number>(); // by queue
     readonly #waitingJobs = new Set<string>();
     readonly #fullJobs = new Set<string>();
-    #problem = '';
+    readonly #problems = new Map<string, string>(); // by job
+    /** The first row that another process had, and may yet fail to send. */
+    skipped?: bigint;
 
     constructor(
         private readonly pool: Pool,
@@ -93,7 +95,7 @@ export class OutboxPass {
         private readonly logger: Pick<Console, 'error'>,
     ) {}
 
-    /** Gives why the first of the remaining rows waits. Throws if no server responds. */
+    /** Gives why the remaining rows wait. Throws if no server responds. */
     async run(): Promise<string> {
         // Without this bound, a page could have the successor of a row that was uncommitted when its own was read.
         const [{ last }] = (await this.#select(`SELECT max(id) AS last ${PENDING}`)) as [{ last: string | null }];
@@ -116,7 +118,7 @@ export class OutboxPass {
                 await this.#sendRows(changes);
             }
         }
-        return this.#problem;
+        return [...this.#problems.values()].slice(0, 10).join('; ');
     }
 
     async #select(sql: string, ...values: unknown[]): Promise<unknown[]> {
@@ -195,6 +197,7 @@ export class OutboxPass {
                     : this.servers.cancel(name, key, undefined, requestId);
             try {
                 if (!(await this.#locked(change, 'COMMIT', async () => isNeeded && send()))) {
+                    this.skipped ??= change.row;
                     this.#holdBack(change); // another process has it, or has just sent it
                 }
                 return;
@@ -206,7 +209,7 @@ export class OutboxPass {
         // cancelled, and the row schedules it again in its turn. Not if the row has created it: a repeat changes nothing.
         if (task && this.#fullJobs.has(name)) {
             await this.#locked(change, 'ROLLBACK', async () => {
-                const old = await this.servers.find(name, key, true, requestId);
+                const old = await this.servers.find(name, key, true, { requestId, replaces: true });
                 if (old?.changed === false && ['scheduled', 'failed'].includes(old.state)) {
                     await this.servers.cancel(name, key, undefined, `${requestId}-room`);
                 }
@@ -281,7 +284,7 @@ export class OutboxPass {
             return this.#refuse(first, error.message);
         }
         (error.status === LIMIT_REACHED ? this.#fullJobs : this.#waitingJobs).add(first.name);
-        this.#problem ||= `id=${first.row}: ${error.message}`;
+        this.#problems.getOrInsert(first.name, `id=${first.row} name=${first.name}: ${error.message}`);
         changes.forEach((change) => this.#holdBack(change));
     }
 

@@ -6,7 +6,7 @@ import { ApiError } from './errors.js';
 import { pause } from './http.js';
 import { type Change, OutboxPass, parseRow, type Pool, type Row } from './outbox-pass.js';
 import type { Report } from './run.js';
-import type { Backend, HttpBackend, Queryable, StoredTask, TaskRequest } from './tasks.js';
+import type { Backend, HttpBackend, Queryable, Receipt, StoredTask, TaskRequest } from './tasks.js';
 import { millis, type Texts } from './values.js';
 
 export type { Pool };
@@ -14,12 +14,15 @@ export type { Pool };
 const POLL_INTERVAL = 250;
 const PAUSE_AFTER_PROBLEM = 1000;
 const MAX_HOLD = 5000;
+const STALL = 10_000;
 
 /** `servers` repeats a request for the caller. `atOnce` tries each server only once, for the relay. */
 export class Outbox implements Backend {
     #pass?: Promise<boolean>;
     #isWoken = false;
     #warned = -Infinity;
+    #unfinishedSince = Infinity;
+    #skipped?: bigint;
 
     constructor(
         private readonly pool: Pool,
@@ -31,8 +34,8 @@ export class Outbox implements Backend {
         pool.on?.('error', (error) => logger.warn(`a connection of the outbox's pool was lost: ${error.message}`));
     }
 
-    async add(name: string, tasks: TaskRequest[], replace: boolean, transaction?: Queryable): Promise<undefined[]> {
-        await this.#insert(
+    async add(name: string, tasks: TaskRequest[], replace: boolean, transaction?: Queryable): Promise<Receipt[]> {
+        const ids = await this.#insert(
             name,
             transaction,
             tasks.map(({ key, payload, fields: { in: delay, ...fields } }) => {
@@ -41,7 +44,7 @@ export class Outbox implements Backend {
                 return [key, { payload, replace, fields: { ...fields, at } }];
             }),
         );
-        return tasks.map(() => undefined);
+        return ids.map((requestId) => ({ requestId, replaces: replace }));
     }
 
     async cancel(name: string, key: string, transaction?: Queryable): Promise<void> {
@@ -53,17 +56,26 @@ export class Outbox implements Backend {
     }
 
     /** Reads the table first: a row disappears only after a server has stored it. */
-    async find(name: string, key: string, isWaiting: boolean): Promise<StoredTask | undefined> {
+    async find(name: string, key: string, isWaiting: boolean, own: Receipt = {}): Promise<StoredTask | undefined> {
         const rows = await this.#rowsOf(name, key);
-        const pending = rows.findLast((row) => row.refusal === null);
-        const task = pending?.task ? undefined : await this.servers.find(name, key, isWaiting);
-        if (!task && !pending && rows.length > 0) {
-            throw new ApiError(`the task ${key} stays in dkron_outbox: ${rows.at(-1)!.refusal}`, 400, 'invalid-task');
-        }
-        return (
-            task ??
-            (pending && { key, attempts: 0, state: pending.overrides && !pending.task ? 'cancelled' : 'scheduled' })
+        const refused = rows.findLast(
+            (row) => row.refusal !== null && (!own.requestId || row.requestId === own.requestId),
         );
+        const pending = rows.findLast((row) => row.refusal === null);
+        if (!(refused && own.requestId)) {
+            const task = pending?.task ? undefined : await this.servers.find(name, key, isWaiting, own);
+            // If the replacement is uncommitted or was superseded, the server's result belongs to other work.
+            if (task && (task.changed !== false || task.state === 'cancelled')) {
+                return task;
+            }
+            if (pending) {
+                return { key, attempts: 0, state: pending.overrides && !pending.task ? 'cancelled' : 'scheduled' };
+            }
+        }
+        if (refused) {
+            throw new ApiError(`the task ${key} stays in dkron_outbox: ${refused.refusal}`, 400, 'invalid-task');
+        }
+        return undefined;
     }
 
     /** Sends the rows of all writers, until the signal is aborted. */
@@ -101,9 +113,13 @@ export class Outbox implements Backend {
         }
     }
 
-    async #insert(name: string, transaction: Queryable | undefined, changes: [string, object][]): Promise<void> {
-        const written = new Date().toISOString();
-        const rows = changes.map(([key, change]) => [key, JSON.stringify({ ...change, id: randomUUID(), written })]);
+    /** Gives the request id of each row. */
+    async #insert(name: string, transaction: Queryable | undefined, changes: [string, object][]): Promise<string[]> {
+        const [ids, written] = [changes.map(() => randomUUID()), new Date().toISOString()];
+        const rows = changes.map(([key, change], index) => [
+            key,
+            JSON.stringify({ ...change, id: ids[index], written }),
+        ]);
         // Only texts as values, since clients differ in how they send arrays and JSON.
         await (transaction ?? this.pool).query(
             `INSERT INTO dkron_outbox (app, name, task_key, request) SELECT $1::text, $2::text, change->>0, change->>1
@@ -113,6 +129,7 @@ export class Outbox implements Backend {
         if (!transaction) {
             void this.#relay();
         }
+        return ids;
     }
 
     async #rowsOf(name: string, key: string): Promise<(Change & Pick<Row, 'refusal'>)[]> {
@@ -131,13 +148,35 @@ export class Outbox implements Backend {
         let problem = '';
         while (this.#isWoken && !problem) {
             this.#isWoken = false;
-            problem = await new OutboxPass(this.pool, this.atOnce, this.logger).run().catch(String);
+            this.#unfinishedSince = Math.min(this.#unfinishedSince, performance.now());
+            const watchdog = setInterval(() => this.#checkStall(), 1000).unref();
+            const pass = new OutboxPass(this.pool, this.atOnce, this.logger);
+            problem = await pass.run().catch(String);
+            clearInterval(watchdog);
+            if (pass.skipped === undefined || pass.skipped !== this.#skipped) {
+                this.#unfinishedSince = Infinity;
+            }
+            this.#skipped = pass.skipped;
+            this.#checkStall();
         }
-        if (problem && performance.now() - this.#warned >= 60_000) {
+        if (problem) {
+            this.#warn(problem);
+        }
+        return !problem;
+    }
+
+    /** Only warns. Giving up on a query would leave it waiting in the database, and use up its connections. */
+    #checkStall(): void {
+        if (performance.now() - this.#unfinishedSince > STALL) {
+            this.#warn(`sending has taken more than ${STALL / 1000} s; is the table or one of its rows locked?`);
+        }
+    }
+
+    #warn(problem: string): void {
+        if (performance.now() - this.#warned >= 60_000) {
             this.#warned = performance.now();
             this.logger.warn(`task changes wait in dkron_outbox: ${problem}`);
         }
-        return !problem;
     }
 }
 

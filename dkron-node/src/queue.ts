@@ -8,6 +8,7 @@ import {
     type Backend,
     checkedKey,
     type Queryable,
+    type Receipt,
     type StoredTask,
     type TaskRequest,
     type TaskStatus,
@@ -39,18 +40,22 @@ export type Backends = (transaction?: Queryable) => Backend;
 
 /** Refers to a task by its key. */
 export class TaskHandle<R = unknown> {
+    /** Whether its key was new; unknown with an outbox, and if this handle has not added it. */
+    readonly created?: boolean;
     readonly #backend: Backend;
     readonly #backends: Backends;
+    readonly #receipt: Receipt;
 
-    /** @param created whether its key was new; unknown with an outbox, and if this handle has not added it */
     constructor(
         backends: Backends,
         readonly name: string,
         readonly key: string,
-        readonly created?: boolean,
+        receipt: Receipt = {},
     ) {
+        this.created = receipt.created;
         this.#backend = backends();
         this.#backends = backends;
+        this.#receipt = receipt;
     }
 
     async status(): Promise<TaskStatus<Result<R>>> {
@@ -98,9 +103,11 @@ export class TaskHandle<R = unknown> {
     }
 
     async #read(isWaiting: boolean): Promise<StoredTask> {
-        const task = await this.#backend.find(this.name, this.key, isWaiting);
+        const task = await this.#backend.find(this.name, this.key, isWaiting, this.#receipt);
         if (!task) {
-            throw new errors.TaskNotFoundError(`${this} is unknown: never committed, or forgotten a day after its end`);
+            throw new errors.TaskNotFoundError(
+                `${this} is unknown: not committed, never sent, or forgotten a day after its end`,
+            );
         }
         return task;
     }
@@ -139,8 +146,8 @@ export class TaskQueue<P = unknown, R = unknown> {
         if (new Set(requests.map((task) => task.key)).size < requests.length) {
             throw new TypeError('two of these tasks have the same key');
         }
-        const created = await this.backends(transaction).add(this.name, requests, replace, transaction);
-        return requests.map((task, index) => new TaskHandle(this.backends, this.name, task.key, created[index]));
+        const receipts = await this.backends(transaction).add(this.name, requests, replace, transaction);
+        return requests.map((task, index) => new TaskHandle(this.backends, this.name, task.key, receipts[index]));
     }
 
     /** The task with this key, such as one that another process has added. */

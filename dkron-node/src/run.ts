@@ -1,6 +1,6 @@
 /** What a function can learn about its run, and how its end becomes a report. */
 
-import { format, inspect } from 'node:util';
+import { format } from 'node:util';
 import type { Declaration, Named } from './declarations.js';
 import { NoRetryError, RetryAtError } from './errors.js';
 import { isPlainObject, parse, type Result, resultOf, type Texts, valuesOf } from './values.js';
@@ -53,7 +53,7 @@ export interface Definition {
     call(run: Run): unknown;
 }
 
-export interface Surroundings {
+export interface RunContext {
     signal: AbortSignal;
     workspace?: string;
     output(text: string): void;
@@ -85,10 +85,10 @@ export class Run {
     sawSignal = false;
     readonly #grant: Grant;
     readonly #declaration: Declaration;
-    readonly #around: Surroundings;
+    readonly #context: RunContext;
 
-    constructor(grant: Grant, declaration: Declaration, around: Surroundings) {
-        [this.#grant, this.#declaration, this.#around] = [grant, declaration, around];
+    constructor(grant: Grant, declaration: Declaration, context: RunContext) {
+        [this.#grant, this.#declaration, this.#context] = [grant, declaration, context];
         [this.job, this.id, this.attempt] = [grant.job, grant.run_id, grant.attempt];
         [this.scheduledAt, this.scheduledDate] = [new Date(grant.scheduled_at), grant.scheduled_date];
         [this.isLastAttempt, this.params] = [grant.last_attempt ?? false, grant.params ?? {}];
@@ -99,7 +99,7 @@ export class Run {
     /** Is aborted by the timeout, a cancellation, or the worker's shutdown timeout. */
     get signal(): AbortSignal {
         this.sawSignal = true;
-        return this.#around.signal;
+        return this.#context.signal;
     }
 
     get payload(): unknown {
@@ -114,10 +114,10 @@ export class Run {
 
     /** The folder that the steps of this chain run share. */
     get workspace(): string {
-        if (!this.#around.workspace) {
+        if (!this.#context.workspace) {
             throw new Error(`${this.job} has no workspace; declare it with workspace: true`);
         }
-        return this.#around.workspace;
+        return this.#context.workspace;
     }
 
     /** The jobs of the parents that have failed; with `onFailure`, of all failed steps. */
@@ -129,11 +129,11 @@ export class Run {
     }
 
     /** Adds a line to the run's output. It takes the arguments of `console.log`. */
-    readonly log = (...values: unknown[]): void => this.#around.output(`${format(...values)}\n`);
+    readonly log = (...values: unknown[]): void => this.#context.output(`${format(...values)}\n`);
 
     /** Sets the progress bar, from 0 to 1, and its status line. */
     readonly progress = (share: number, message = ''): void =>
-        this.#around.progress(share > 0 ? Math.min(1, share) : 0, String(message).slice(0, 200).toWellFormed());
+        this.#context.progress(share > 0 ? Math.min(1, share) : 0, String(message).slice(0, 200).toWellFormed());
 
     /** The result of a direct parent. It is empty if that has not succeeded. */
     parentResult<R>(parent: Parent<R>): Result<R> {
@@ -164,8 +164,8 @@ export class Run {
 }
 
 /** Never rejects. The work is done when the function returns, so an invalid result causes no retry. */
-export async function invoke(definition: Definition, grant: Grant, around: Surroundings): Promise<Outcome> {
-    const run = new Run(grant, definition.declaration, around);
+export async function invoke(definition: Definition, grant: Grant, context: RunContext): Promise<Outcome> {
+    const run = new Run(grant, definition.declaration, context);
     let returned: unknown;
     try {
         returned = await definition.call(run);
@@ -181,8 +181,7 @@ export async function invoke(definition: Definition, grant: Grant, around: Surro
 }
 
 export function failed(failure: unknown): Outcome {
-    const error = Error.isError(failure) ? `${failure.name}: ${failure.message}` : inspect(failure);
-    const report: Report = { state: 'failed', error: error.slice(0, 1000).toWellFormed() };
+    const report: Report = { state: 'failed', error: messageOf(failure).slice(0, 1000).toWellFormed() };
     if (failure instanceof NoRetryError) {
         report.retry = false;
     } else if (failure instanceof RetryAtError) {
@@ -191,7 +190,17 @@ export function failed(failure: unknown): Outcome {
     return { report, failure };
 }
 
-/** Only stacks: the other properties of an error, such as those of an HTTP client, often hold credentials. */
+/** Only a name and a message: other properties, such as those of an HTTP client's errors, often hold credentials. */
+function messageOf(failure: unknown): string {
+    if (Object(failure) !== failure) {
+        return String(failure);
+    }
+    const { name, message } = failure as Partial<Error>;
+    const kind = typeof name === 'string' ? name : 'Error';
+    return `${kind}: ${typeof message === 'string' ? message : 'an object without a message was thrown'}`;
+}
+
+/** Only stacks, for the same reason. */
 export function stackOf(failure: unknown, depth = 5): string {
     if (!Error.isError(failure)) {
         return '';

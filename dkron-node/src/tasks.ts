@@ -39,19 +39,20 @@ export interface StoredTask extends TaskStatus {
     changed?: boolean;
 }
 
+/** What adding a task has told. A server says whether the key was new, and the outbox gives its row's request id. */
+export interface Receipt {
+    created?: boolean;
+    requestId?: string;
+    replaces?: boolean;
+}
+
 /** Where tasks go. Each method takes the short name of their function. */
 export interface Backend {
-    /** Gives for each task whether its key was new, if that is known. */
-    add(
-        name: string,
-        tasks: TaskRequest[],
-        replace: boolean,
-        transaction?: Queryable,
-    ): Promise<(boolean | undefined)[]>;
+    add(name: string, tasks: TaskRequest[], replace: boolean, transaction?: Queryable): Promise<Receipt[]>;
     cancel(name: string, key: string, transaction?: Queryable): Promise<void>;
     start(name: string, params: Texts, at?: string): Promise<void>;
     /** `isWaiting` says that the caller waits for the task's end, and repeats the call after a failure. */
-    find(name: string, key: string, isWaiting: boolean): Promise<StoredTask | undefined>;
+    find(name: string, key: string, isWaiting: boolean, receipt?: Receipt): Promise<StoredTask | undefined>;
 }
 
 export function checkedKey(key: unknown): string {
@@ -92,26 +93,30 @@ export class HttpBackend implements Backend {
         private readonly retryFor: number,
     ) {}
 
-    async add(name: string, tasks: TaskRequest[], replace: boolean): Promise<boolean[]> {
-        const created: boolean[] = [];
+    async add(name: string, tasks: TaskRequest[], replace: boolean): Promise<Receipt[]> {
+        const receipts: Receipt[] = [];
         for (const [batch, body] of batches(tasks, taskJson)) {
             const which = `the task ${batch[0]!.key}${batch.length > 1 ? ` and ${batch.length - 1} more` : ''}`;
-            const what = `adding ${which}${created.length ? ` (the ${created.length} tasks before were added)` : ''}`;
+            const what = `adding ${which}${receipts.length ? ` (the ${receipts.length} tasks before were added)` : ''}`;
             const path = `${name}/tasks${replace ? '?replace' : ''}`;
-            created.push(
-                ...(await this.#change<{ created: boolean }[]>(what, 'POST', path, body)).map((it) => it.created),
+            receipts.push(
+                ...(await this.#change<Receipt[]>(what, 'POST', path, body)).map(({ created }) => ({ created })),
             );
         }
-        return created;
+        return receipts;
     }
 
     async replace(name: string, task: TaskRequest, id: string): Promise<void> {
-        await this.#change(`replacing ${task.key}`, 'PUT', `${taskPath(name, task.key)}?replace`, taskJson(task), id);
+        await this.#change(`replacing ${task.key}`, 'PUT', `${taskPath(name, task.key)}?replace`, taskJson(task), {
+            'Idempotency-Key': id,
+        });
     }
 
-    async cancel(name: string, key: string, _?: Queryable, id?: string): Promise<void> {
+    async cancel(name: string, key: string, _?: Queryable, id: string = randomUUID()): Promise<void> {
         try {
-            await this.#change(`cancelling ${key}`, 'DELETE', taskPath(name, key), undefined, id);
+            await this.#change(`cancelling ${key}`, 'DELETE', taskPath(name, key), undefined, {
+                'Idempotency-Key': id,
+            });
         } catch (error) {
             const isConflict = error instanceof ApiError && error.kind === 'task-conflict';
             if (!isConflict || (await this.find(name, key, false))?.state !== 'success') {
@@ -121,12 +126,17 @@ export class HttpBackend implements Backend {
     }
 
     async start(name: string, params: Texts, at?: string): Promise<void> {
-        await this.#change(`starting ${name}`, 'POST', `${name}/run`, { params, at });
+        await this.#change(`starting ${name}`, 'POST', `${name}/run`, { params, at }, { Prefer: 'respond-async' });
     }
 
     /** Reads from the leader: a follower's copy could lack the task, or show the end of the one that it has replaced. */
-    async find(name: string, key: string, isWaiting: boolean, changedBy = ''): Promise<StoredTask | undefined> {
-        const query = `?consistent${changedBy && `&changed_by=${encodeURIComponent(changedBy)}`}`;
+    async find(
+        name: string,
+        key: string,
+        isWaiting: boolean,
+        { requestId = '', replaces }: Receipt = {},
+    ): Promise<StoredTask | undefined> {
+        const query = `?consistent${replaces ? `&changed_by=${encodeURIComponent(requestId)}` : ''}`;
         const path = `/v1/jobs/${this.app}-${taskPath(name, key)}${query}`;
         try {
             return await this.client.sendWithRetries<StoredTask>('GET', path, {}, isWaiting ? 0 : this.retryFor);
@@ -138,8 +148,8 @@ export class HttpBackend implements Backend {
         }
     }
 
-    async #change<T>(what: string, method: string, path: string, body: unknown, id: string = randomUUID()): Promise<T> {
-        const request = { body, headers: { 'Idempotency-Key': id, ...(path.endsWith('/run') && ASYNC) } };
+    async #change<T>(what: string, method: string, path: string, body: unknown, headers: Texts = {}): Promise<T> {
+        const request = { body, headers: { 'Idempotency-Key': randomUUID(), ...headers } };
         try {
             return await this.client.sendWithRetries<T>(method, `/v1/jobs/${this.app}-${path}`, request, this.retryFor);
         } catch (error) {
@@ -153,8 +163,6 @@ export class HttpBackend implements Backend {
         }
     }
 }
-
-const ASYNC = { Prefer: 'respond-async' };
 
 function taskPath(name: string, key: string): string {
     return `${name}/tasks/${encodeURIComponent(key)}`;

@@ -41,6 +41,8 @@ app.task('throws', () => {
     throw Object.assign(new TypeError('ü', { cause: new Error('below') }), { headers: { authorization: 'secret' } });
 });
 
+app.task('rejects', () => Promise.reject({ message: 'declined', headers: { authorization: 'secret' } }));
+
 export const choosy = app.task('choosy', { retries: 5, retryDelay: '1h', retryMaxDelay: '1h' }, (_, run) => {
     throw run.attempt === 1 ? new RetryAtError('busy', 100) : new NoRetryError('hopeless');
 });

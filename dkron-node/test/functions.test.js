@@ -88,6 +88,14 @@ test('a failure has its stacks in the output, and no other properties of the err
     assert.doesNotMatch(output, /secret/);
 });
 
+test('of a thrown object that is no error, only the message is stored', async () => {
+    const task = await queue('rejects').add();
+
+    await assert.rejects(task.wait(PATIENCE), /attempt 1: Error: declined$/);
+
+    assert.doesNotMatch(JSON.stringify(await project.lastRun(task)), /secret/);
+});
+
 test('a function chooses its retry and refuses the next', async () => {
     await assert.rejects(run('choosy'), /attempt 2: NoRetryError: hopeless/);
 });

@@ -20,8 +20,8 @@ after(() => pool.end());
 async function setUp(t) {
     const project = await Project.create((cleanup) => t.after(cleanup));
     const proxy = await startProxy(t);
-    const errors = [];
-    const logger = { info() {}, warn() {}, error: (line) => errors.push(line) };
+    const [errors, warnings] = [[], []];
+    const logger = { info() {}, warn: (line) => warnings.push(line), error: (line) => errors.push(line) };
     const app = project.appWith({ outbox: pool, servers: proxy.url, logger });
     const servers = new HttpBackend(
         app.name,
@@ -32,6 +32,7 @@ async function setUp(t) {
         app,
         proxy,
         errors,
+        warnings,
         add: (key, payload, options, name = 'ship') =>
             app.queue(name).add(payload, { key, transaction: pool, ...options }),
         cancel: (key) => app.queue('ship').cancel(key, { transaction: pool }),
@@ -171,6 +172,41 @@ test('a row that another process sends is not overtaken', async (t) => {
 
     assert.equal((await task('key')).payload, 'after it');
 });
+
+test('a replacement that is uncommitted or refused does not get the result of the old task', async (t) => {
+    const { app, add } = await setUp(t);
+    app.task('ship', (order) => order);
+    await using _worker = app.work();
+    await (await add('key', 'old')).wait(PATIENCE);
+    const client = await pool.connect();
+    t.after(() => client.release(true));
+    await client.query('BEGIN');
+
+    const uncommitted = await add('key', 'new', { replace: true, transaction: client });
+    const refused = await add('key', 'bad', { replace: true, params: { colour: 'red' } });
+
+    await assert.rejects(refused.wait(PATIENCE), /stays in dkron_outbox.*colour/);
+    await assert.rejects(uncommitted.wait(PATIENCE), TaskNotFoundError);
+    await client.query('COMMIT');
+    assert.deepEqual(await uncommitted.wait(PATIENCE), { value: 'new' });
+});
+
+for (const lock of ['LOCK TABLE dkron_outbox', 'SELECT * FROM dkron_outbox FOR UPDATE']) {
+    test(`rows that wait for ${lock} cause a warning`, async (t) => {
+        const { app, add, warnings } = await setUp(t);
+        app.task('ship', (order) => order);
+        const handle = await add('key', 17, { replace: true });
+        const other = await pool.connect();
+        t.after(() => other.release(true));
+        await other.query(`BEGIN; ${lock}`);
+        await using _worker = app.work();
+
+        await until(() => warnings.some((line) => line.includes('is the table or one of its rows locked?')));
+
+        await other.query('ROLLBACK');
+        assert.deepEqual(await handle.wait(PATIENCE), { value: 17 });
+    });
+}
 
 test('a worker outlasts the loss of its idle connections', async (t) => {
     const project = await Project.create((cleanup) => t.after(cleanup));

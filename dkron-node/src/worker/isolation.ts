@@ -1,7 +1,7 @@
 /** Runs one attempt in a child process, which can be killed. */
 
 import { fork } from 'node:child_process';
-import type { Grant, Outcome, Surroundings } from '../run.js';
+import type { Grant, Outcome, RunContext } from '../run.js';
 
 export const KILL_AFTER = 5000;
 
@@ -15,7 +15,7 @@ export function killChildren(): void {
 }
 
 /** Resolves only when the process has ended, so a retry never runs beside it. */
-export function runIsolated(module: string, grant: Grant, around: Surroundings): Promise<Outcome> {
+export function runIsolated(module: string, grant: Grant, context: RunContext): Promise<Outcome> {
     const child = fork(new URL('child.js', import.meta.url), [module, String(process.pid)], {
         detached: true, // a process group of its own, with the programs that it starts
         stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
@@ -35,7 +35,7 @@ export function runIsolated(module: string, grant: Grant, around: Surroundings):
     let outcome: Outcome | undefined;
     let timer: NodeJS.Timeout | undefined;
     const stop = () => {
-        send({ stop: { name: around.signal.reason?.name, message: around.signal.reason?.message } });
+        send({ stop: { name: context.signal.reason?.name, message: context.signal.reason?.message } });
         timer = setTimeout(kill, KILL_AFTER);
     };
     child.on('error', reject); // it could not be started
@@ -45,7 +45,7 @@ export function runIsolated(module: string, grant: Grant, around: Surroundings):
         if (message && 'outcome' in message) {
             outcome = message.outcome;
         } else if (message) {
-            around.progress(message.progress, message.message);
+            context.progress(message.progress, message.message);
         }
     });
     child.on('exit', () => {
@@ -59,14 +59,14 @@ export function runIsolated(module: string, grant: Grant, around: Surroundings):
         resolve(outcome ?? { report: { state: 'failed', error: `the process of the function ${how}` } });
     });
     if (child.pid !== undefined) {
-        [child.stdout, child.stderr].forEach((pipe) => pipe!.setEncoding('utf8').on('data', around.output));
-        around.signal.addEventListener('abort', stop);
+        [child.stdout, child.stderr].forEach((pipe) => pipe!.setEncoding('utf8').on('data', context.output));
+        context.signal.addEventListener('abort', stop);
         killers.add(kill);
-        send({ grant, workspace: around.workspace });
+        send({ grant, workspace: context.workspace });
     }
     return promise.finally(() => {
         clearTimeout(timer);
-        around.signal.removeEventListener('abort', stop);
+        context.signal.removeEventListener('abort', stop);
         killers.delete(kill);
     });
 }

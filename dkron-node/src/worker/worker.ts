@@ -54,7 +54,7 @@ class Attempt {
     hasBegun = false;
     stopReason?: Report;
     /** An error that nobody has caught. The attempt fails with it, once its function has ended. */
-    stray?: Outcome;
+    unhandled?: Outcome;
 
     constructor(readonly grant: Grant) {}
 
@@ -131,14 +131,14 @@ export class Worker implements AsyncDisposable {
         return this.stop();
     }
 
-    /** @internal In a process that only runs this worker, one function's stray error must not end all others. */
+    /** @internal In a process that only runs this worker, one function's unhandled error must not end all others. */
     ownProcess(): void {
         this.#ownsProcess = true;
         const blame = (error: unknown) => {
             const attempt = this.#current.getStore();
             this.#app.logger.error(`unhandled error${attempt ? ` job=${attempt.grant.job}` : ''}`, error);
             if (attempt) {
-                attempt.stray ??= failed(error);
+                attempt.unhandled ??= failed(error);
                 attempt.controller.abort(error);
             }
         };
@@ -269,7 +269,7 @@ export class Worker implements AsyncDisposable {
 
     async #run(attempt: Attempt, definition: Definition, workspace?: string): Promise<Outcome> {
         const { grant } = attempt;
-        const around = {
+        const context = {
             workspace,
             signal: attempt.controller.signal,
             output: (text: string) => this.#tell({ kind: 'output', id: grant.id, text }),
@@ -281,15 +281,15 @@ export class Worker implements AsyncDisposable {
         const began = performance.now();
         attempt.hasBegun = true;
         let outcome = await (definition.isolate
-            ? runIsolated(String(this.#options.module), grant, around)
-            : invoke(definition, grant, around));
+            ? runIsolated(String(this.#options.module), grant, context)
+            : invoke(definition, grant, context));
         cancelTimeout();
         const duration_ms = Math.round(performance.now() - began);
         // A function that has never looked at its signal has done all its work, and a retry would repeat that.
         if (attempt.stopReason && (outcome.report.state !== 'success' || outcome.sawSignal)) {
             outcome = { ...outcome, report: attempt.stopReason };
         }
-        outcome = attempt.stray ?? outcome;
+        outcome = attempt.unhandled ?? outcome;
         const late = (outcome.report.state === 'success' && duration_ms > timeout) || undefined;
         return { ...outcome, report: { ...outcome.report, duration_ms, late } };
     }
