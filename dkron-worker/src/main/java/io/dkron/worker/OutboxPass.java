@@ -105,12 +105,11 @@ final class OutboxPass {
         }
     }
 
-    /** A job that is full still takes cancellations and replacements. A superseded row needs no server. */
+    /** A job that is full still takes cancellations and replacements. */
     private boolean mustWait(OutboxRow row) {
-        return !planner.isSuperseded(row)
-                && (waitingJobs.contains(row.name())
-                        || (row.onlyAdds() && fullJobs.contains(row.name()))
-                        || row.queues().stream().anyMatch(queue -> isHeldBack(row, queue)));
+        return waitingJobs.contains(row.name())
+                || (row.onlyAdds() && fullJobs.contains(row.name()))
+                || row.queues().stream().anyMatch(queue -> isHeldBack(row, queue));
     }
 
     private boolean isHeldBack(OutboxRow row, String queue) {
@@ -147,8 +146,14 @@ final class OutboxPass {
         try {
             List<TaskChange> changes = new ArrayList<>();
             for (OutboxRow row : rows) {
-                if (table.delete(connection, row) && !planner.isSuperseded(row)) {
+                List<OutboxRow> superseded = planner.takeSupersededBy(row);
+                if (table.delete(connection, row)) {
+                    for (OutboxRow earlier : superseded) {
+                        table.delete(connection, earlier);
+                    }
                     changes.add(planner.changeOf(row));
+                } else if (!superseded.isEmpty()) {
+                    holdBack(row); // another instance may have seen it refused
                 }
             }
             api.applyAll(changes);
@@ -194,6 +199,9 @@ final class OutboxPass {
 
     private void refuse(OutboxRow row, String reason) throws SQLException {
         connection.rollback();
+        if (row.overrides()) {
+            holdBack(row); // the next pass first sends the rows that it has superseded
+        }
         table.markRefused(connection, row, reason);
         connection.commit();
         LOG.log(Level.ERROR, "task change refused, and kept in dkron_outbox " + row + ": " + reason);

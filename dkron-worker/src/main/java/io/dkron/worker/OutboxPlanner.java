@@ -2,8 +2,10 @@ package io.dkron.worker;
 
 import io.dkron.worker.internal.TaskChange;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,7 @@ final class OutboxPlanner {
 
     private final Instant start;
     private final Map<List<String>, Long> lastOverrides = new HashMap<>();
+    private final Map<List<String>, Deque<OutboxRow>> superseded = new HashMap<>();
     private final Map<List<String>, Instant> partitionTimes = new HashMap<>();
 
     OutboxPlanner(Instant start) {
@@ -38,8 +41,18 @@ final class OutboxPlanner {
      * Whether a later row cancels or replaces what this one schedules. Sending it would let an overdue task start before that
      * row arrives, and the later row has the same result without it. A cancellation is always sent: it stops a running task.
      */
-    boolean isSuperseded(OutboxRow row) {
+    private boolean isSuperseded(OutboxRow row) {
         return row.schedules() && lastOverrides.getOrDefault(row.task(), 0L) > row.id();
+    }
+
+    /** The rows to delete together with this one. They stay until then, since they count again if a server refuses it. */
+    List<OutboxRow> takeSupersededBy(OutboxRow row) {
+        Deque<OutboxRow> ofTask = superseded.get(row.task());
+        List<OutboxRow> earlier = new ArrayList<>();
+        while (ofTask != null && !ofTask.isEmpty() && ofTask.peek().id() < row.id()) {
+            earlier.add(ofTask.remove());
+        }
+        return earlier;
     }
 
     /**
@@ -50,7 +63,13 @@ final class OutboxPlanner {
         List<List<OutboxRow>> requests = new ArrayList<>();
         List<OutboxRow> batch = new ArrayList<>();
         for (OutboxRow row : rows) {
-            boolean joins = row.onlyAdds() && !isSuperseded(row);
+            if (isSuperseded(row)) {
+                superseded
+                        .computeIfAbsent(row.task(), task -> new ArrayDeque<>())
+                        .add(row);
+                continue;
+            }
+            boolean joins = row.onlyAdds();
             if (joins ? !hasRoom(batch, row) : mustFollow(batch, row)) {
                 requests.add(batch);
                 batch = new ArrayList<>();
@@ -70,9 +89,8 @@ final class OutboxPlanner {
                 && batch.stream().mapToInt(OutboxRow::payloadLength).sum() + row.payloadLength() <= MAX_BATCH_PAYLOAD;
     }
 
-    private boolean mustFollow(List<OutboxRow> batch, OutboxRow row) {
-        return !isSuperseded(row)
-                && batch.stream().anyMatch(other -> !Collections.disjoint(other.queues(), row.queues()));
+    private static boolean mustFollow(List<OutboxRow> batch, OutboxRow row) {
+        return batch.stream().anyMatch(other -> !Collections.disjoint(other.queues(), row.queues()));
     }
 
     /**

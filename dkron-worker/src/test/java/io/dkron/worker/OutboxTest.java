@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -238,6 +239,23 @@ class OutboxTest extends OutboxFixture {
         assertThat(keysWhere("refusal IS NOT NULL")).containsOnly("damaged", "a");
         assertThat(keysWhere("app = 'shop'")).containsOnly("foreign");
         assertThat(log.errors).hasSize(2).anyMatch(line -> line.contains("key=a") && line.contains("400"));
+    }
+
+    @Test
+    void aRefusedReplacementLeavesTheEarlierRowInForce() throws SQLException {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        dkron.refuseTasks(call -> call.endsWith("/a") && isFirst.getAndSet(false) ? "400 invalid-task" : "");
+        tasks.schedule("remind", "a", 1);
+        tasks.schedule("remind", TaskRequest.of("a").withReplace(), 2);
+        tasks.schedule("remind", "a", 3);
+
+        commitAndAwaitAPass("1");
+        commitAndAwaitAPass("2");
+
+        assertThat(dkron.taskCalls())
+                .filteredOn(call -> call.call().endsWith("/a"))
+                .map(call -> call.body().replaceAll(".*\"payload\":(\\d).*", "$1"))
+                .endsWith("1", "3");
     }
 
     @Test
