@@ -20,6 +20,13 @@ def configures(console):
     logging.basicConfig(level=logging.DEBUG, handlers=[handler])
 
 @app.task
+def masks_own_logger():
+    handler = logging.FileHandler("app.log")
+    handler.addFilter(mask)
+    logging.getLogger("shop").addHandler(handler)
+    logging.getLogger("access").addFilter(lambda record: record.status != 200)
+
+@app.task
 def charge():
     card = "4111" * 4
     logging.getLogger("shop").debug("charging %s", card)
@@ -27,10 +34,10 @@ def charge():
 """
 
 
-def failed_charge(project, console):
+def failed_charge(project, setup, *arguments):
     project.write({"shop.py": APPLICATION})
     project.worker("--slots", "1", target="shop:app")
-    project.app.queue("configures").schedule([console]).wait(PATIENCE)
+    project.app.queue(setup).schedule([*arguments]).wait(PATIENCE)
     handle = project.app.queue("charge").schedule(key="one")
     with pytest.raises(dkron.TaskFailedError):
         handle.wait(PATIENCE)
@@ -38,7 +45,7 @@ def failed_charge(project, console):
 
 
 def test_a_handler_gets_the_failure_and_nothing_that_its_filter_masks_is_stored(project):
-    handle, output = failed_charge(project, console=False)
+    handle, output = failed_charge(project, "configures", False)
 
     log = (project.folder / "app.log").read_text()
     assert "charging ****" in log and f"run failed job={project.name}-charge task=one attempt=1" in log
@@ -48,7 +55,13 @@ def test_a_handler_gets_the_failure_and_nothing_that_its_filter_masks_is_stored(
 
 
 def test_a_handler_that_prints_is_the_only_source_of_records_and_tracebacks(project):
-    handle, output = failed_charge(project, console=True)
+    handle, output = failed_charge(project, "configures", True)
 
     assert (output.count("DEBUG:shop:charging ****"), output.count("Traceback")) == (1, 1)
+    assert "ValueError: declined ****" in output and "4111" not in output + handle.status().error
+
+
+def test_the_filters_of_other_loggers_mask_a_failure_too(project):
+    handle, output = failed_charge(project, "masks_own_logger")
+
     assert "ValueError: declined ****" in output and "4111" not in output + handle.status().error

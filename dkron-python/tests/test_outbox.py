@@ -1,5 +1,6 @@
 """The outbox's rows on their way to a real server, from SQLite and from PostgreSQL."""
 
+import contextlib
 import json
 import os
 import secrets
@@ -18,7 +19,7 @@ import dkron
 from dkron._http import FailoverClient
 from dkron._remote import HttpBackend
 from dkron._settings import Settings
-from dkron.django import _outbox, _relay
+from dkron.django import _outbox, _relay, _table
 from dkron.django._changes import cancellation, scheduling
 from dkron.django._delivery import OutboxPass
 from dkron.django._outbox import OutboxBackend
@@ -265,6 +266,34 @@ def test_a_lock_that_holds_rows_back_causes_a_warning(databases, project, proxy,
         until(lambda: "is the table or one of its rows locked?" in caplog.text)
 
     until(lambda: outbox.task("key"))
+
+
+def test_a_refused_replacement_leaves_the_earlier_rows_in_force(outbox):
+    outbox.add("key", "first")
+    outbox.add("key", "second", replace=True)
+    outbox.add("key", "bad", replace=True, params={"colour": "red"})
+    outbox.add("key", "known by now")
+
+    assert outbox.send().skipped
+    outbox.send()
+
+    assert (outbox.task("key")["payload"], len(outbox.rows())) == ("second", 1)
+
+
+def test_a_locked_table_holds_neither_a_slot_nor_a_caller(outbox, monkeypatch):
+    monkeypatch.setattr(_table, "_LOCK_TIMEOUT_MS", 50)
+    monkeypatch.setattr(_outbox, "_MAX_HOLD", 0)
+    backend = OutboxBackend(outbox.table, outbox.servers, outbox.servers)
+    other = connections.create_connection(outbox.table.database)
+    other.cursor().execute("BEGIN EXCLUSIVE" if other.vendor == "sqlite" else "BEGIN; LOCK TABLE dkron_outbox")
+
+    with contextlib.closing(other):
+        verdict = backend.verdict("ship", "key")
+        with pytest.raises(dkron.UnavailableError, match="lock"):
+            backend.find("ship", "key")
+
+    assert verdict["begun"] is False and "dkron_outbox cannot be read" in verdict["error"]
+    assert backend.find("ship", "key") is None
 
 
 def test_a_fork_waits_until_the_relay_has_left_the_database(outbox, proxy):

@@ -7,7 +7,7 @@ import os
 import sys
 import traceback
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from types import TracebackType
@@ -103,7 +103,7 @@ def _with_masked_traceback(
 
 
 def stored_texts(logger: str, run: Run, outcome: Outcome) -> tuple[str, str]:
-    """The error and the traceback of a failure, as masked by the filters that its log record has passed.
+    """The error and the traceback of a failure, as masked by the application's log filters.
 
     The traceback is empty if a handler has printed that record already.
     """
@@ -128,7 +128,20 @@ def _filtered(logger: logging.Logger, record: logging.LogRecord) -> tuple[str, b
     for handler in _handlers(logger):
         record, passed = _apply_filters(handler, record)
         printed |= _is_console(handler) and passed and record.levelno >= handler.level
-    return record.getMessage(), printed and logged and logger.isEnabledFor(record.levelno)
+    printed = printed and logged and logger.isEnabledFor(record.levelno)
+    for other in _other_filterers(logger):
+        with suppress(Exception):  # it may expect attributes that only the records of its own logger have
+            record = _apply_filters(other, copy.copy(record))[0]
+    return record.getMessage(), printed
+
+
+def _other_filterers(source: logging.Logger) -> list[logging.Filterer]:
+    """An application that masks its own records does not expect that it must also do so for ours."""
+    known = [logging.root, *source.manager.loggerDict.values()]
+    loggers = [each for each in known if isinstance(each, logging.Logger)]
+    everything: list[logging.Filterer] = [*loggers, *(handler for each in loggers for handler in each.handlers)]
+    passed = [source, *_handlers(source)]
+    return [each for each in dict.fromkeys(everything) if each.filters and each not in passed]
 
 
 def _apply_filters(owner: logging.Filterer, record: logging.LogRecord) -> tuple[logging.LogRecord, bool]:

@@ -123,7 +123,8 @@ class TaskHandle:
             raise DkronError(f"{self!r} has not been sent, as before the commit of its transaction or after a rollback")
         status = self._backend.find(self._name, self.key, retry_for, self._receipt)
         if status is None:
-            raise TaskNotFoundError(f"{self!r} is unknown: never sent, or forgotten 24 hours after its success")
+            causes = "rolled back, superseded before it was sent, or forgotten 24 hours after its success"
+            raise TaskNotFoundError(f"{self!r} is unknown: it was never added, {causes}")
         return status
 
     def _result(self, status: TaskStatus) -> dict[str, Any]:

@@ -38,12 +38,13 @@ class OutboxPass:
         self._servers = servers
         self._start = datetime.now(UTC)
         self._last_overrides: dict[Task, int] = {}
+        self._superseded: dict[Task, list[Change]] = {}
         self._partition_times: dict[Task, datetime] = {}
         self._waiting_from: dict[Queue, datetime] = {}
         self._waiting_jobs: set[str] = set()
         self._full_jobs: set[str] = set()
         self.problems: dict[str, str] = {}  # why the rows of each job wait
-        self.skipped: int | None = None  # the first row that another process had, and may yet fail to send
+        self.skipped: int | None = None  # the first row whose key needs another pass
 
     def run(self) -> None:
         """Raises UnavailableError if no server responds."""
@@ -67,10 +68,10 @@ class OutboxPass:
                 additions.clear()
             if change.damage:
                 self._refuse(change, f"the row cannot be read: {change.damage}")
-            elif change.overrides:
-                self._override(change)
             elif self._is_superseded(change):
-                self._table.delete([change])
+                self._superseded.setdefault((change.name, change.key), []).append(change)
+            elif change.overrides:
+                self._override(change, self._superseded.pop((change.name, change.key), []))
             else:
                 additions[change.key] = change
         self._add([*additions.values()])
@@ -95,26 +96,32 @@ class OutboxPass:
             else:
                 self._table.delete(batch)
 
-    def _override(self, change: Change) -> None:
-        is_needed = not self._is_superseded(change)
-        if is_needed and self._waits(change):
+    def _override(self, change: Change, superseded: Sequence[Change]) -> None:
+        """The superseded rows are deleted together with it, since they count again if a server refuses it."""
+        if self._waits(change):
             self._free_room(change)
             return
+        is_sent = False
         try:
-            if is_needed:  # so that no lock is held during an outage; with SQLite, it blocks all writers
-                self._servers.read(change.name, change.key)
+            # So that no lock is held during an outage; with SQLite, it blocks all writers.
+            self._servers.read(change.name, change.key)
             with self._table.taking(change) as taken:
-                if taken and is_needed and change.schedules:
-                    self._servers.replace(change.name, change.key, self._body(change), change.request_id)
-                elif taken and is_needed:
-                    self._servers.cancel(change.name, change.key, change.request_id)
+                if taken:
+                    self._table.delete(superseded)
+                    self._send_override(change)
+            is_sent = taken
         except ApiError as error:
             self._refused([change], error)
             self._free_room(change)
-            return
-        if not taken and self._table.is_pending(change):
+        if not is_sent and (superseded or self._table.is_pending(change)):
             self.skipped = self.skipped or change.row
             self._hold_back(change)
+
+    def _send_override(self, change: Change) -> None:
+        if change.schedules:
+            self._servers.replace(change.name, change.key, self._body(change), change.request_id)
+        else:
+            self._servers.cancel(change.name, change.key, change.request_id)
 
     def _body(self, change: Change) -> bytes:
         """A task without a time takes its place in its partition from when its row was written.

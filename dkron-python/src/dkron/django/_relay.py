@@ -109,7 +109,7 @@ class OutboxRelay:
                 self._close()
             return False
         finally:
-            if delivery.skipped is None or delivery.skipped != self._skipped:
+            if delivery.problems or delivery.skipped is None or delivery.skipped != self._skipped:
                 self._unfinished_since = math.inf
             self._skipped = delivery.skipped
         if delivery.problems:

@@ -5,14 +5,16 @@ from contextlib import contextmanager
 from typing import Any
 
 from django.apps import apps
-from django.db import connections, transaction
+from django.db import OperationalError, connections, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.models import Max, QuerySet
 
+from dkron._errors import UnavailableError
 from dkron.django._changes import Change, parse
 
 _PAGE = 500
 _MAX_REFUSAL = 1000
+_LOCK_TIMEOUT_MS = 5000  # as SQLite's default
 
 
 class OutboxTable:
@@ -45,15 +47,24 @@ class OutboxTable:
     def changes_of(
         self, name: str, key: str, connection: BaseDatabaseWrapper | None = None
     ) -> list[tuple[Change, str | None]]:
-        """All rows of a task in their order, each with its refusal."""
+        """All rows of a task in their order, each with its refusal. Raises UnavailableError if it may work later."""
         query = "SELECT id, task_key, request, refusal FROM dkron_outbox WHERE task_key = %s AND app = %s AND name = %s"
-        with (connection or self.connection).cursor() as cursor:
-            cursor.execute(query, [key, self.app, name])
-            rows = sorted(cursor.fetchall())
+        connection = connection or self.connection
+        try:
+            rows = sorted(_select(connection, query, [key, self.app, name]))
+        except OperationalError as error:
+            in_transaction = connection.connection is not None and not connection.autocommit
+            is_busy = getattr(error.__cause__, "sqlite_errorname", "") == "SQLITE_BUSY"
+            if in_transaction or not (is_busy or connection.vendor == "postgresql"):
+                raise
+            connection.close_if_unusable_or_obsolete()
+            raise UnavailableError(f"dkron_outbox cannot be read: {error}") from error
         # MySQL's default collation ignores case, and keys do not.
         return [(parse(row, name, key, request), refusal) for row, found, request, refusal in rows if found == key]
 
     def delete(self, changes: Sequence[Change]) -> None:
+        if not changes:
+            return
         # One by one: for a list of ids, a database may scan the table, and wait for rows that are not yet committed.
         with transaction.atomic(self.database), self.connection.cursor() as cursor:
             cursor.executemany("DELETE FROM dkron_outbox WHERE id = %s", [[change.row] for change in changes])
@@ -84,6 +95,19 @@ class OutboxTable:
 
     def _pending(self) -> QuerySet[Any]:
         return self._all().filter(app=self.app, refusal__isnull=True)
+
+
+def _select(connection: BaseDatabaseWrapper, query: str, values: list[str]) -> list[Any]:
+    """Limits PostgreSQL's wait for a lock, in the same round trip. Not in a transaction, which would keep the limit."""
+    with connection.cursor() as cursor:
+        if connection.vendor == "postgresql" and connection.get_autocommit():
+            statement = connection.ops.compose_sql(query, values)  # type: ignore[attr-defined]
+            cursor.execute(f"SET LOCAL lock_timeout = {_LOCK_TIMEOUT_MS}; {statement}")
+            if cursor.description is None:  # psycopg 3 gives the result of each statement
+                cursor.nextset()
+        else:
+            cursor.execute(query, values)
+        return list(cursor.fetchall())
 
 
 def _changes(rows: QuerySet[Any]) -> list[Change]:
