@@ -81,12 +81,13 @@ export function parseRow({ id, name, task_key: key, request }: Row): Change {
 export class OutboxPass {
     readonly #start = Date.now();
     readonly #lastOverrides = new Map<string, bigint>();
+    readonly #superseded = new Map<string, Change[]>();
     readonly #partitionTimes = new Map<string, number>();
     readonly #waitingFrom = new Map<string, number>(); // by queue
     readonly #waitingJobs = new Set<string>();
     readonly #fullJobs = new Set<string>();
     readonly #problems = new Map<string, string>(); // by job
-    /** The first row that another process had, and may yet fail to send. */
+    /** The first row whose key needs another pass. */
     skipped?: bigint;
 
     constructor(
@@ -135,10 +136,10 @@ export class OutboxPass {
             }
             if (change.damage) {
                 await this.#refuse(change, `the row cannot be read: ${change.damage}`);
+            } else if (this.#isSuperseded(change)) {
+                this.#superseded.getOrInsert(queuesOf(change)[0]!, []).push(change);
             } else if (change.overrides) {
                 await this.#override(change);
-            } else if (this.#isSuperseded(change)) {
-                await this.#delete([change]);
             } else {
                 additions.set(change.key, change);
             }
@@ -187,23 +188,26 @@ export class OutboxPass {
         );
     }
 
+    /** The superseded rows are deleted together with it, since they count again if a server refuses it. */
     async #override(change: Change): Promise<void> {
         const { name, key, task, requestId } = change;
-        const isNeeded = !this.#isSuperseded(change);
-        if (!isNeeded || !this.#waits(change)) {
-            const send = () =>
-                task
-                    ? this.servers.replace(name, this.#ordered(change), requestId)
-                    : this.servers.cancel(name, key, undefined, requestId);
-            try {
-                if (!(await this.#locked(change, 'COMMIT', async () => isNeeded && send()))) {
-                    this.skipped ??= change.row;
-                    this.#holdBack(change); // another process has it, or has just sent it
+        if (!this.#waits(change)) {
+            const superseded = this.#superseded.get(queuesOf(change)[0]!)?.splice(0) ?? [];
+            const send = async (client: Client) => {
+                if (superseded.length > 0) {
+                    await client.query('DELETE FROM dkron_outbox WHERE id = ANY($1)', [
+                        superseded.map(({ row }) => `${row}`),
+                    ]);
                 }
+                await (task
+                    ? this.servers.replace(name, this.#ordered(change), requestId)
+                    : this.servers.cancel(name, key, undefined, requestId));
+            };
+            if (await this.#locked(change, 'COMMIT', send).catch((error: unknown) => this.#refused([change], error))) {
                 return;
-            } catch (error) {
-                await this.#refused([change], error);
             }
+            this.skipped ??= change.row; // it was refused, or another process has it
+            this.#holdBack(change);
         }
         // In a full job, a replacement may wait behind an addition for the room that its own task takes. So that task is
         // cancelled, and the row schedules it again in its turn. Not if the row has created it: a repeat changes nothing.
@@ -218,7 +222,11 @@ export class OutboxPass {
     }
 
     /** Does the work while the row is deleted in an open transaction. Gives false if it could not be locked. */
-    async #locked(change: Change, end: 'COMMIT' | 'ROLLBACK', work: () => Promise<unknown>): Promise<boolean> {
+    async #locked(
+        change: Change,
+        end: 'COMMIT' | 'ROLLBACK',
+        work: (client: Client) => Promise<unknown>,
+    ): Promise<boolean> {
         const client = await this.pool.connect();
         const ignore = () => {}; // without a listener, a lost connection ends the process; the next query fails anyway
         client.on?.('error', ignore);
@@ -229,7 +237,7 @@ export class OutboxPass {
             const sql = `DELETE FROM dkron_outbox WHERE id IN (${free}) RETURNING id`;
             const isMine = (await client.query(sql, [this.servers.app, `${change.row}`])).rows.length > 0;
             if (isMine) {
-                await work();
+                await work(client);
             }
             await client.query(end);
             isClean = true;

@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ApiError } from './errors.js';
+import { ApiError, UnavailableError } from './errors.js';
 import { pause } from './http.js';
 import { type Change, OutboxPass, parseRow, type Pool, type Row } from './outbox-pass.js';
 import type { Report } from './run.js';
@@ -134,7 +134,14 @@ export class Outbox implements Backend {
 
     async #rowsOf(name: string, key: string): Promise<(Change & Pick<Row, 'refusal'>)[]> {
         const sql = 'SELECT * FROM dkron_outbox WHERE task_key = $1 AND app = $2 AND name = $3 ORDER BY id';
-        const { rows } = await this.pool.query(sql, [key, this.servers.app, name]);
+        const { rows } = await this.pool
+            .query(sql, [key, this.servers.app, name])
+            .catch((cause: Error & { code?: string }) => {
+                // These classes of SQLSTATE are wrong credentials, and a missing database, table or right.
+                throw /^(28|3D|42)/.test(cause.code ?? '')
+                    ? cause
+                    : new UnavailableError(`dkron_outbox cannot be read: ${cause.message}`);
+            });
         return (rows as Row[]).map((row) => ({ ...parseRow(row), refusal: row.refusal }));
     }
 
@@ -153,9 +160,10 @@ export class Outbox implements Backend {
             const pass = new OutboxPass(this.pool, this.atOnce, this.logger);
             problem = await pass.run().catch(String);
             clearInterval(watchdog);
-            if (pass.skipped === undefined || pass.skipped !== this.#skipped) {
+            if (problem || pass.skipped === undefined || pass.skipped !== this.#skipped) {
                 this.#unfinishedSince = Infinity;
             }
+            this.#isWoken ||= pass.skipped !== undefined && pass.skipped !== this.#skipped;
             this.#skipped = pass.skipped;
             this.#checkStall();
         }

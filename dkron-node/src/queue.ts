@@ -1,6 +1,7 @@
 /** Adds, cancels and awaits tasks. */
 
 import { randomBytes } from 'node:crypto';
+import { addAbortListener } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as errors from './errors.js';
 import { pause } from './http.js';
@@ -16,6 +17,7 @@ import {
 import { type Duration, millis, paramsOf, type Result, stringify, valuesOf } from './values.js';
 
 const MAX_PAYLOAD = 64 * 1024;
+const MIN_READ_TIME = 2000;
 
 export interface NewTask<P> {
     payload: P;
@@ -83,7 +85,7 @@ export class TaskHandle<R = unknown> {
         refuseUnknown(rest);
         const deadline = performance.now() + millis(timeout);
         for (let polls = 0; ; polls++) {
-            const task = await this.#read(true).catch((error: unknown) =>
+            const task = await within(deadline, signal, this.#read(true)).catch((error: unknown) =>
                 error instanceof errors.UnavailableError ? error : Promise.reject(error),
             );
             if (!(task instanceof Error) && !['scheduled', 'running'].includes(task.state)) {
@@ -106,7 +108,7 @@ export class TaskHandle<R = unknown> {
         const task = await this.#backend.find(this.name, this.key, isWaiting, this.#receipt);
         if (!task) {
             throw new errors.TaskNotFoundError(
-                `${this} is unknown: not committed, never sent, or forgotten a day after its end`,
+                `${this} is unknown: not committed, superseded before it was sent, or forgotten a day after its end`,
             );
         }
         return task;
@@ -124,6 +126,18 @@ export class TaskHandle<R = unknown> {
         }
         return valuesOf(task.result) as Result<R>;
     }
+}
+
+/** A read can hang, as on a locked table. Even after the deadline it gets a moment, so that a short wait sees the state. */
+function within<T>(deadline: number, signal: AbortSignal | undefined, read: Promise<T>): Promise<T> {
+    const { promise, reject } = Promise.withResolvers<never>();
+    const left = Math.min(Math.max(deadline - performance.now(), MIN_READ_TIME), 2 ** 31 - 1);
+    const timer = setTimeout(() => reject(new errors.UnavailableError('its state could not be read')), left);
+    const abort = signal && addAbortListener(signal, () => reject(signal.reason));
+    return Promise.race([read, promise]).finally(() => {
+        clearTimeout(timer);
+        abort?.[Symbol.dispose]();
+    });
 }
 
 /** The tasks of one function or pipeline. It needs only its name, not its code. */

@@ -84,6 +84,9 @@ app.task('isolated', { isolate: true }, (how, run) => {
     run.log('logged');
     if (how === 'crashes') {
         process.kill(process.pid, 'SIGKILL');
+    } else if (how === 'unhandled') {
+        Promise.reject(Object.assign(new Error('nobody catches this'), { authorization: process.env.PATH }));
+        return new Promise(() => {});
     } else if (how === 'throws') {
         throw new NoRetryError('hopeless');
     } else if (how) {

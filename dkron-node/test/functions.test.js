@@ -157,6 +157,14 @@ test('an isolated function has a process and an output of its own', async () => 
     await assert.rejects(run('isolated', 'throws'), /NoRetryError: hopeless.*functions\.js/s);
 });
 
+test('of an unhandled error in an isolated function, only the message and the stack are stored', async () => {
+    const task = await queue('isolated').add('unhandled');
+
+    await assert.rejects(task.wait(PATIENCE), /attempt 1: Error: nobody catches this/);
+
+    assert.doesNotMatch((await project.lastRun(task)).output, /authorization/);
+});
+
 test('a cancellation kills an isolated function that blocks, with its programs', async () => {
     const task = await queue('isolated').add('spins');
     await until(() => project.lines('spins').length === 2);

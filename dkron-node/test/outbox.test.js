@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { TaskCancelledError, TaskNotFoundError } from 'dkron';
+import { TaskCancelledError, TaskNotFoundError, WaitTimeoutError } from 'dkron';
 import pg from 'pg';
 import { connectionOf, FailoverClient } from '../dist/http.js';
 import { OutboxPass } from '../dist/outbox-pass.js';
@@ -12,6 +12,7 @@ import { HttpBackend } from '../dist/tasks.js';
 import { api, PACKAGE, PATIENCE, Project, startProxy, setting, until } from './support.js';
 
 const pool = new pg.Pool({ connectionString: `postgres://dkron@${setting('DKRON_TEST_POSTGRES')}/dkron` });
+pool.setMaxListeners(0); // the application of each test listens to it
 await pool.query('DROP TABLE IF EXISTS dkron_outbox');
 await pool.query(/```sql\n(.*?)```/s.exec(fs.readFileSync(join(PACKAGE, '../docs/node.md'), 'utf8'))[1]);
 after(() => pool.end());
@@ -189,6 +190,40 @@ test('a replacement that is uncommitted or refused does not get the result of th
     await assert.rejects(uncommitted.wait(PATIENCE), TaskNotFoundError);
     await client.query('COMMIT');
     assert.deepEqual(await uncommitted.wait(PATIENCE), { value: 'new' });
+});
+
+test('a refused replacement leaves the earlier rows in force', async (t) => {
+    const { add, declare, send, task, rows } = await setUp(t);
+    await declare([{ name: 'ship', tasks: {} }]);
+    await add('key', 'first');
+    await add('key', 'second', { replace: true });
+    await add('key', 'bad', { replace: true, params: { colour: 'red' } });
+    await add('key', 'known by now');
+
+    await send();
+    await send();
+
+    assert.deepEqual([(await task('key')).payload, await rows()], ['second', ['key']]);
+});
+
+test('a wait ends by its timeout or signal while the table is locked, and outlasts a lost connection', async (t) => {
+    const { app, add } = await setUp(t);
+    app.task('ship', (order) => order);
+    const handle = await add('key', 17);
+    const other = await pool.connect();
+    t.after(() => other.release(true));
+    await other.query('BEGIN; LOCK TABLE dkron_outbox');
+    const patient = handle.wait(PATIENCE);
+
+    await assert.rejects(handle.wait({ timeout: 1 }), WaitTimeoutError);
+    await assert.rejects(handle.wait({ signal: AbortSignal.timeout(1) }), { name: 'TimeoutError' });
+
+    await other.query(
+        `SELECT pg_terminate_backend(pid) FROM pg_locks WHERE relation = 'dkron_outbox'::regclass AND NOT granted`,
+    );
+    await other.query('ROLLBACK');
+    await using _worker = app.work();
+    assert.deepEqual(await patient, { value: 17 });
 });
 
 for (const lock of ['LOCK TABLE dkron_outbox', 'SELECT * FROM dkron_outbox FOR UPDATE']) {

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { Worker as Thread } from 'node:worker_threads';
 import { importApp } from '../app.js';
-import { invoke } from '../run.js';
+import { failed, invoke, type Outcome } from '../run.js';
 import type { FromChild, ToChild } from './isolation.js';
 
 // On a thread, so that it ends the process group with a killed worker even while the function blocks the event loop.
@@ -24,12 +24,18 @@ if (!definition) {
     throw new Error(`the code on disk no longer has the function ${grant.method}`);
 }
 controller.signal.throwIfAborted();
-const outcome = await invoke(definition, grant, {
+// Node.js itself would print the error with all its properties, and they would be stored.
+const unhandled = new Promise<Outcome>((resolve) => {
+    process.on('uncaughtException', (error) => resolve(failed(error)));
+    process.on('unhandledRejection', (error) => resolve(failed(error)));
+});
+const ended = invoke(definition, grant, {
     workspace,
     signal: controller.signal,
     output: (text) => void process.stdout.write(text),
     progress: (progress, message) => void send({ progress, message }),
 });
+const outcome = await Promise.race([unhandled, ended]);
 // Its other properties may be impossible to send.
 const { name, message, stack } = Error.isError(outcome.failure) ? outcome.failure : ({} as Partial<Error>);
 await send({ outcome: { ...outcome, failure: stack && Object.assign(new Error(message), { name, stack }) } });
