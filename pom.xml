@@ -88,7 +88,7 @@
         <version.fabric8>8.0.0</version.fabric8>
         <version.flyway>13.15.0</version.flyway>
         <version.grpc>1.86.0</version.grpc>
-        <!-- Behind on purpose: see "Update dependencies" in docs/development.md. -->
+        <!-- Behind on purpose: see "Update dependencies" in docs/development/building.md. -->
         <version.h2>2.4.240</version.h2>
         <version.rocksdb>11.14.0</version.rocksdb>
         <version.hibernate>7.4.18.Final</version.hibernate>

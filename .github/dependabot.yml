@@ -1,4 +1,4 @@
-# docs/development.md says which updates need more than ./test full.
+# docs/development/building.md says which updates need more than ./test full.
 version: 2
 updates:
   - package-ecosystem: maven

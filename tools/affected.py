@@ -68,7 +68,7 @@ GROUPS = {
         r"examples/|dkron-(bom|cdi|client|spring-boot-starter|worker|worker-test)/|.*/src/main/.*/worker/",
     ),
     "kubernetes": Group("kubernetes/|chart/", KUBERNETES + r"|contrib/(helm|kubernetes)/|dkron-agent/.*/config/"),
-    "stores": Group("cluster/Store(Cluster|Examples)IT", STORES + r"|docs/stores"),
+    "stores": Group("cluster/Store(Cluster|Examples)IT", STORES + r"|docs/5-operations/stores"),
 }
 # Files without Java code whose effect on the groups is known: none, unless a group names them.
 INDEPENDENT = re.compile(r"(examples|dkron-(python|node)|\.github|tools/(lint|manual))/.*")

@@ -7,7 +7,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 
-# Released servers print these, so they must stay even if today's code no longer names them.
+# Released servers print these, so a page that points to the new place stays at each.
 IN_RELEASED_MESSAGES = [
     "docs/clustering.md",
     "docs/install.md",
@@ -37,5 +37,5 @@ class PagePathsTest(unittest.TestCase):
             if file.suffix in (".java", ".js", ".properties", ".xhtml", ".yaml")
             for page in re.findall(r"\bdocs/[\w/-]+\.md", file.read_text(encoding="utf-8"))
         }
-        self.assertIn("docs/job-fields.md", named)
+        self.assertIn("docs/6-reference/job-fields.md", named)
         self.assertEqual(missing(named), [])

@@ -18,7 +18,7 @@ VERSION = r"\d+\.\d+\.\d+(?:-SNAPSHOT|\.dev0)?"
 PYTHON_PROJECT = "dkron-python/pyproject.toml"
 
 PAGES = ("*.md", "docs/**/*.md", "examples/*/*.md")
-HISTORY = ("CHANGELOG.md", "docs/upgrading.md")  # name each release by its own number
+HISTORY = ("CHANGELOG.md", "docs/5-operations/upgrading.md")  # name each release by its own number
 
 # Files, and the text that precedes a copy in them.
 PLACES = (

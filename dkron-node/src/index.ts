@@ -1,4 +1,4 @@
-/** Jobs and tasks as typed functions, run by the Dkron scheduler. The manual's page is docs/node.md. */
+/** Jobs and tasks as typed functions, run by the Dkron scheduler. The manual's page is docs/4-applications/node.md. */
 
 export { App, type AppOptions } from './app.js';
 export type { JobOptions, Need, PipelineOptions, StepOptions, TaskOptions } from './declarations.js';

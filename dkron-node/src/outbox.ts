@@ -1,4 +1,4 @@
-/** Stores changes of tasks in PostgreSQL, in the application's transactions. The format is in docs/reference/outbox.md. */
+/** Stores changes of tasks in PostgreSQL, in the application's transactions. The format is in docs/6-reference/outbox.md. */
 
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { PACKAGE, Project } from './support.js';
 
-const page = fs.readFileSync(join(PACKAGE, '../docs/node.md'), 'utf8');
+const page = fs.readFileSync(join(PACKAGE, '../docs/4-applications/node.md'), 'utf8');
 const [shop, order, , pipeline] = [...page.matchAll(/```ts\n(.*?)```/gs)].map((block) => block[1]);
 
 for (const language of ['js', 'ts']) {

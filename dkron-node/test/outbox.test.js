@@ -14,7 +14,7 @@ import { api, PACKAGE, PATIENCE, Project, startProxy, setting, until } from './s
 const pool = new pg.Pool({ connectionString: `postgres://dkron@${setting('DKRON_TEST_POSTGRES')}/dkron` });
 pool.setMaxListeners(0); // the application of each test listens to it
 await pool.query('DROP TABLE IF EXISTS dkron_outbox');
-await pool.query(/```sql\n(.*?)```/s.exec(fs.readFileSync(join(PACKAGE, '../docs/node.md'), 'utf8'))[1]);
+await pool.query(/```sql\n(.*?)```/s.exec(fs.readFileSync(join(PACKAGE, '../docs/4-applications/node.md'), 'utf8'))[1]);
 after(() => pool.end());
 
 /** Without a worker, rows leave only by `send`, and tasks stay as they have arrived. */

@@ -17,7 +17,7 @@ export const PACKAGE = join(import.meta.dirname, '..');
 export const PATIENCE = { timeout: 120_000 };
 
 export function setting(name) {
-    assert.ok(process.env[name], `set ${name}; docs/development.md says to what`);
+    assert.ok(process.env[name], `set ${name}; docs/development/building.md says to what`);
     return process.env[name];
 }
 

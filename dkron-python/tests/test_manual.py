@@ -13,7 +13,7 @@ def test_the_first_example_runs_from_an_installed_package(project):
     site = project.folder / "site"
     options = "--quiet --no-index --no-deps --no-build-isolation --disable-pip-version-check"
     subprocess.run([sys.executable, "-m", "pip", "install", *options.split(), "--target", site, PACKAGE], check=True)
-    page = (PACKAGE.parent / "docs/python.md").read_text(encoding="utf-8")
+    page = (PACKAGE.parent / "docs/4-applications/python.md").read_text(encoding="utf-8")
     module, caller = re.findall(r"```python\n(.*?)```", page, re.DOTALL)[:2]
     (project.folder / "shop.py").write_text(module.replace('App("shop")', f'App("{project.name}")'))
     project.worker("--slots", "1", target="shop:app", PYTHONPATH=str(site))

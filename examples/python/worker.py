@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A Dkron worker with nothing but the standard library. docs/workers.md describes the protocol."""
+"""A Dkron worker with nothing but the standard library. docs/4-applications/workers.md describes the protocol."""
 
 import contextlib
 import http.client

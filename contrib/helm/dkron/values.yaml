@@ -47,7 +47,7 @@ serviceMonitor:
   tlsConfig: {}
 
 server:
-  # Servers must leave the cluster before you lower this; see "Scale the servers" in docs/install.md.
+  # Servers must leave the cluster before you lower this; see "Scale the servers" in docs/5-operations/install.md.
   replicas: 3
   tls:
     # A Secret with "tls.crt" and "tls.key". The API and the probes then use HTTPS.

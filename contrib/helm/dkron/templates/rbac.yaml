@@ -2,7 +2,7 @@
 {{- range $list := list "namespaces" "templates" }}
 {{- $length := get $.Values.kubernetes $list | default list | join "," | len }}
 {{- if gt $length 4000 }}
-{{- fail (printf "kubernetes.%s has %d characters, but an agent starts only with up to 4000. See \"Many CronJobs\" in docs/cronjobs.md." $list $length) }}
+{{- fail (printf "kubernetes.%s has %d characters, but an agent starts only with up to 4000. See \"Many CronJobs\" in docs/1-start/cronjobs.md." $list $length) }}
 {{- end }}
 {{- end }}
 

@@ -35,5 +35,5 @@ While the previous number of servers is running, retire them one at a time:
   kubectl -n {{ $.space }} exec {{ $.set }}-0 -- sh -c 'dkron raft list-peers --rpc-addr "$POD_IP"'  # until {{ . }} is gone
   kubectl -n {{ $.space }} label pvc data-{{ . }} dkron.io/retired=true
 {{ end }}
-Then repeat this command, and delete those claims. See "Scale the servers" in docs/install.md.
+Then repeat this command, and delete those claims. See "Scale the servers" in docs/5-operations/install.md.
 {{- end }}

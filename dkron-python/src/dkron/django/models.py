@@ -1,4 +1,4 @@
-"""The outbox's table, which the Java library and other writers share. Its format is in docs/reference/outbox.md."""
+"""The outbox's table, which the Java library and other writers share. Its format is in docs/6-reference/outbox.md."""
 
 from django.db import models
 

@@ -9,7 +9,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** The reference of all settings in Markdown. A test checks that {@code docs/configuration.md} equals it. */
+/** The reference of all settings in Markdown. A test checks that {@code docs/6-reference/configuration.md} equals it. */
 public final class ConfigurationReference {
     private static final String HEAD = """
             # Configuration

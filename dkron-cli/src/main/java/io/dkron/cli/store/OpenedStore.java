@@ -94,7 +94,7 @@ public final class OpenedStore implements AutoCloseable {
             throw new StoreException(dataDir + ": this server of a cluster was not stopped normally, and may lack"
                     + " changes that the others acknowledged. Start a majority of the servers and wait until they are"
                     + " ready. Then stop the followers, stop the leader, and copy from the leader's data directory. If"
-                    + " the majority is lost, first recover the cluster with raft/peers.json (docs/clustering.md)");
+                    + " the majority is lost, first recover the cluster with raft/peers.json (docs/5-operations/clustering.md)");
         }
         return found.map(replica -> content(replica, notices)).orElse(client);
     }

@@ -15,7 +15,7 @@ class CommandListTest {
 
     @Test
     void theManualListsEveryCommand() throws IOException {
-        List<String> listed = Files.readAllLines(Path.of("../docs/cli.md")).stream()
+        List<String> listed = Files.readAllLines(Path.of("../docs/6-reference/cli.md")).stream()
                 .dropWhile(line -> !line.startsWith("| command |"))
                 .takeWhile(line -> line.startsWith("|"))
                 .flatMap(row -> COMMAND.matcher(row.split("\\|", -1)[1]).results())
@@ -23,7 +23,7 @@ class CommandListTest {
                 .toList();
 
         assertThat(listed)
-                .as("the table of commands in docs/cli.md")
+                .as("the table of commands in docs/6-reference/cli.md")
                 .containsExactlyInAnyOrderElementsOf(
                         DkronCommand.line().getSubcommands().keySet());
     }

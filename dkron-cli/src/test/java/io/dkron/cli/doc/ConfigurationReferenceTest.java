@@ -10,7 +10,7 @@ class ConfigurationReferenceTest {
     /** Run with {@code -Ddkron.write=true} to write the page anew. */
     @Test
     void thePageInDocsIsTheTablesOfToday() throws Exception {
-        Path page = Path.of("../docs/configuration.md");
+        Path page = Path.of("../docs/6-reference/configuration.md");
         if (Boolean.getBoolean("dkron.write")) {
             Files.createDirectories(page.getParent());
             Files.writeString(page, ConfigurationReference.page());

@@ -582,7 +582,7 @@ class RenderCommandTest extends CommandTest {
     @Test
     void theManualsExamplesAreValid() throws IOException {
         List<String> blocks = Pattern.compile("(?s)```yaml\n(.*?)```")
-                .matcher(Files.readString(Path.of("../docs/pipeline-files.md")))
+                .matcher(Files.readString(Path.of("../docs/3-pipelines/pipeline-files.md")))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

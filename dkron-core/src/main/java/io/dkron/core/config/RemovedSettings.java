@@ -9,7 +9,7 @@ public final class RemovedSettings {
     private static final Map<String, String> ADVICE = Map.of(
             "hold-features",
             "no longer exists; remove it. The way back to the earlier release is the backup that the leader writes before it"
-                    + " migrates the store: see docs/upgrading.md");
+                    + " migrates the store: see docs/5-operations/upgrading.md");
 
     private RemovedSettings() {}
 

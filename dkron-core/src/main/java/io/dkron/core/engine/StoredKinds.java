@@ -72,7 +72,7 @@ import java.util.Optional;
 
 /**
  * The registry of everything that servers keep in a store. To add a kind, declare it here with {@link #register} and
- * describe it in {@code docs/internals/stores.md}. Names and paths are stored data, and can never change.
+ * describe it in {@code docs/development/stores.md}. Names and paths are stored data, and can never change.
  */
 public final class StoredKinds {
     private static final List<StoredKind<?>> REGISTERED = new ArrayList<>();

@@ -6,7 +6,7 @@ import io.dkron.core.job.JobFields;
 import java.util.Locale;
 
 /**
- * What each class of run counts for. Each method is a row of the table in {@code docs/reference/runs.md}, which is generated from
+ * What each class of run counts for. Each method is a row of the table in {@code docs/6-reference/runs.md}, which is generated from
  * it. Other code calls these methods and does not compare classes; {@code ArrowsIT} checks that. The class is not stored.
  */
 public enum RunClass {

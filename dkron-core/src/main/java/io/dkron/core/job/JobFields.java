@@ -29,7 +29,7 @@ import java.util.SortedMap;
 
 /**
  * The table of the fields that users set in a job. Reading, checking, writing, sorting, the memory estimate, the OpenAPI
- * schema, the editor's metadata and the reference in {@code docs/job-fields.md} follow from it.
+ * schema, the editor's metadata and the reference in {@code docs/6-reference/job-fields.md} follow from it.
  *
  * <p>The order of the rows is the order in JSON, so a new field is added at the end. {@link ComputedField} has the
  * fields that the server sets.

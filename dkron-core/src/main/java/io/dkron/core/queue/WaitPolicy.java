@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Says what a run does when it cannot start (protocol P38). The table in {@code docs/reference/queues.md} is generated from it.
+ * Says what a run does when it cannot start (protocol P38). The table in {@code docs/6-reference/queues.md} is generated from it.
  * Pure.
  */
 public final class WaitPolicy {

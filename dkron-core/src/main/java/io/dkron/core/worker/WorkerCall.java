@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 
-/** The checked content of a {@link WorkerRequest}. {@code docs/workers.md} describes those that workers send. */
+/** The checked content of a {@link WorkerRequest}. {@code docs/4-applications/workers.md} describes those that workers send. */
 public sealed interface WorkerCall {
 
     /** @param tasks whether it hands payloads to its methods; an older worker would run a task without its payload */

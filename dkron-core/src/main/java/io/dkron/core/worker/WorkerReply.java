@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/** The responses to each {@link WorkerCall}. {@code docs/workers.md} describes those that workers get. */
+/** The responses to each {@link WorkerCall}. {@code docs/4-applications/workers.md} describes those that workers get. */
 public sealed interface WorkerReply extends ResponseBody {
 
     /** A worker has left, or the run whose output was requested is unknown. */

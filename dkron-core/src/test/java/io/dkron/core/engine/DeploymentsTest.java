@@ -195,7 +195,7 @@ class DeploymentsTest {
 
     @Test
     void theManualsFieldsCanBeDeclaredAndANewLeaderFindsThemUnchanged() throws IOException {
-        String manual = Files.readString(Path.of("../docs/workers.md"));
+        String manual = Files.readString(Path.of("../docs/4-applications/workers.md"));
         String table = manual.substring(manual.indexOf("| texts |"), manual.indexOf("| pools |"));
         Map<String, Object> fields = new LinkedHashMap<>(Map.of("name", "a"));
         Pattern.compile("`(\\w+)`")

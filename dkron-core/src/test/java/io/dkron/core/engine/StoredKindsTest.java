@@ -88,7 +88,7 @@ class StoredKindsTest {
                 StoredKind.Scope.USER_DATA, "users",
                 StoredKind.Scope.LEADER_STATE, "leader",
                 StoredKind.Scope.STORE_LOCAL, "store");
-        String page = Files.readString(Path.of("../docs/internals/stores.md"));
+        String page = Files.readString(Path.of("../docs/development/stores.md"));
         String section = page.substring(page.indexOf("## Keys"), page.indexOf("## Embedded store"));
 
         // Placeholders in keys are written in capitals.
@@ -99,7 +99,7 @@ class StoredKindsTest {
                 .toList();
 
         assertThat(rows)
-                .as("the table of keys in docs/internals/stores.md")
+                .as("the table of keys in docs/development/stores.md")
                 .containsExactlyInAnyOrderElementsOf(StoredKinds.all().stream()
                         .map(kind -> kind.path() + " " + words.get(kind.scope()))
                         .toList());

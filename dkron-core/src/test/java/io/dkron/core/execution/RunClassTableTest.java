@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Generates the manual's table from {@link RunClass}. With {@code -Ddkron.write=true} it rewrites the page. */
 class RunClassTableTest {
-    private static final Path PAGE = Path.of("../docs/reference/runs.md");
+    private static final Path PAGE = Path.of("../docs/6-reference/runs.md");
     private static final String HEADER = "| a run | regular | rerun | backfill | task |\n|---|---|---|---|---|\n";
     private static final long GROUP = 1;
 
@@ -52,10 +52,10 @@ class RunClassTableTest {
                     "repairs a failure of the job's newest instant, and meets the `done_by` of its own",
                     RunClass::repairsHealth),
             row(
-                    "counts in the job's counters and [reports](../alerts.md)",
+                    "counts in the job's counters and [reports](../2-jobs/alerts.md)",
                     (each, job) -> each.countsInTotals(job.definition())),
-            row("counts in the [metrics](../monitoring.md#of-single-jobs) of executions", RunClass::countsInMetrics),
-            row("is [notified](../notifications.md) when it fails", RunClass::isNotified),
+            row("counts in the [metrics](../5-operations/monitoring.md#of-single-jobs) of executions", RunClass::countsInMetrics),
+            row("is [notified](../2-jobs/notifications.md) when it fails", RunClass::isNotified),
             row("is notified when it succeeds, as `notify_on` says", RunClass::notifiesOfSuccess),
             row("is watched by `longest`", (each, job) -> each.isTimed(job.definition())),
             row(
@@ -65,11 +65,11 @@ class RunClassTableTest {
                     "makes a scheduled run skip if the job forbids [overlap](queues.md#overlap); otherwise that run waits",
                     RunClass::isFresh),
             row(
-                    "is stopped by [`chain_timeout`](../branches.md#set-a-deadline), unless a repair started it",
+                    "is stopped by [`chain_timeout`](../3-pipelines/branches.md#set-a-deadline), unless a repair started it",
                     RunClass::hasDeadline),
             row("is cancelled by `overlap: replace`", RunClass::isReplaceable),
             row("sets the next run of `@after`, and deletes an `ephemeral` job", RunClass::advancesJob),
-            row("takes only [pool and node slots](../queues.md) for which no other run waits", RunClass::yieldsSlots),
+            row("takes only [pool and node slots](../2-jobs/queues.md) for which no other run waits", RunClass::yieldsSlots),
             row("gives its pool slots back until its retry", RunClass::retriesAsNewRun),
             cells(
                     "shares the limits of [retention](jobs.md#retention) with",

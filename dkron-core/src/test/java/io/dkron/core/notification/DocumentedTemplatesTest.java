@@ -36,7 +36,7 @@ class DocumentedTemplatesTest {
                 Optional.of(end),
                 List.of(new Notice.Line("a1", start, Optional.of(end), false)),
                 0);
-        String guide = Files.readString(Path.of("..", "docs", "notifications.md"));
+        String guide = Files.readString(Path.of("..", "docs", "2-jobs", "notifications.md"));
         List<MatchResult> examples = EXAMPLE.matcher(guide).results().toList();
         assertThat(examples).hasSizeGreaterThan(3);
         for (MatchResult example : examples) {

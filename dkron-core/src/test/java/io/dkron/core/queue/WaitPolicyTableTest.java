@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Generates the manual's table from {@link WaitPolicy}. With {@code -Ddkron.write=true} it rewrites the page. */
 class WaitPolicyTableTest {
-    private static final Path PAGE = Path.of("../docs/reference/queues.md");
+    private static final Path PAGE = Path.of("../docs/6-reference/queues.md");
     private static final String HEADER =
             "| why, and what ends it | kind of run | a new run | one that is queued already |\n|---|---|---|---|\n";
 

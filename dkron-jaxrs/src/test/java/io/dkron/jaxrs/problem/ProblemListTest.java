@@ -15,7 +15,7 @@ class ProblemListTest {
 
     @Test
     void theManualListsEveryProblemTypeWithItsStatus() throws IOException {
-        List<String> listed = Files.readAllLines(Path.of("../docs/api.md")).stream()
+        List<String> listed = Files.readAllLines(Path.of("../docs/6-reference/api.md")).stream()
                 .dropWhile(line -> !line.startsWith("| type | status |"))
                 .takeWhile(line -> line.startsWith("|"))
                 .map(row -> row.split("\\|", -1))
@@ -23,7 +23,7 @@ class ProblemListTest {
                 .toList();
 
         assertThat(listed)
-                .as("the table of errors in docs/api.md")
+                .as("the table of errors in docs/6-reference/api.md")
                 .containsExactlyInAnyOrderElementsOf(Arrays.stream(ProblemType.values())
                         .map(type -> type.text() + " " + status(type))
                         .toList());

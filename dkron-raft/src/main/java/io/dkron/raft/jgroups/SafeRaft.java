@@ -30,7 +30,7 @@ import org.jgroups.raft.util.Utils;
 
 /**
  * jgroups-raft's protocol, with the rules of the Raft paper where the library deviates from them (protocol P7, P8,
- * P25); {@code docs/internals/raft.md} lists its faults. Roles, members, life cycle and attributes are the library's.
+ * P25); {@code docs/development/raft.md} lists its faults. Roles, members, life cycle and attributes are the library's.
  * Replication, commit and apply are ours, and so are the headers, so this class cannot form a group with the stock one.
  *
  * <p>One lock protects term, vote, log, role and members, so a member that granted a vote can no longer acknowledge

@@ -57,7 +57,7 @@ public final class Engines {
                         .payloadBytes());
     }
 
-    /** A task takes up to four keys. What limits each store is in {@code docs/reference/tasks.md}. */
+    /** A task takes up to four keys. What limits each store is in {@code docs/6-reference/tasks.md}. */
     private static TaskVolume taskLimit(String backend, EngineSettings defaults) {
         return switch (backend) {
             case "embedded", "boltdb", "postgres", "postgresql" -> defaults.taskLimit();

@@ -111,7 +111,7 @@ class AccessIT {
     private static Map<String, String> documented() throws IOException {
         Map<String, String> roles = new TreeMap<>();
         Matcher row = Pattern.compile("^\\| ([A-Z, ]+) \\| `([^`]+)` \\| (\\w+) \\|$", Pattern.MULTILINE)
-                .matcher(Files.readString(Distribution.root().resolve("docs/reference/access.md")));
+                .matcher(Files.readString(Distribution.root().resolve("docs/6-reference/access.md")));
         while (row.find()) {
             for (String method : row.group(1).split(", ")) {
                 roles.put(method + " " + row.group(2), row.group(3));

@@ -48,22 +48,22 @@ class JobExamplesIT {
 
     static List<JobExample> examples() {
         return Stream.of(
-                        "reference/jobs.md",
-                        "schedules.md",
-                        "shell.md",
-                        "http.md",
-                        "grpc.md",
-                        "output.md",
-                        "notifications.md",
-                        "brokers.md",
-                        "parameters.md",
-                        "reference/pipelines.md",
-                        "branches.md",
-                        "placement.md",
-                        "platforms.md",
-                        "reference/queues.md",
-                        "machine-failures.md",
-                        "webhooks.md")
+                        "6-reference/jobs.md",
+                        "2-jobs/schedules.md",
+                        "2-jobs/shell.md",
+                        "2-jobs/http.md",
+                        "2-jobs/grpc.md",
+                        "2-jobs/output.md",
+                        "2-jobs/notifications.md",
+                        "2-jobs/brokers.md",
+                        "2-jobs/parameters.md",
+                        "6-reference/pipelines.md",
+                        "3-pipelines/branches.md",
+                        "2-jobs/placement.md",
+                        "5-operations/platforms.md",
+                        "6-reference/queues.md",
+                        "2-jobs/machine-failures.md",
+                        "2-jobs/webhooks.md")
                 .flatMap(page -> JobExample.of(page).stream())
                 .toList();
     }
@@ -192,7 +192,7 @@ class JobExamplesIT {
         });
         words.remove(""); // stands for the default
         assertThat(words).isNotEmpty();
-        assertThat(Manual.text("job-fields.md"))
+        assertThat(Manual.text("6-reference/job-fields.md"))
                 .contains(words.stream().map(word -> "`" + word + "`").toList());
     }
 
@@ -205,7 +205,7 @@ class JobExamplesIT {
                     .fieldNames()
                     .forEachRemaining(key -> said.add(job.path("executor").asText() + " " + key));
         }
-        for (String row : Manual.text("brokers.md")
+        for (String row : Manual.text("2-jobs/brokers.md")
                 .lines()
                 .filter(line -> line.startsWith("| `"))
                 .toList()) {

@@ -102,7 +102,7 @@ class ArrowsIT {
     /** With {@code -Ddkron.write=true} the page is corrected. */
     @Test
     void thePageOnTheArchitectureShowsWhichModuleUsesWhich() throws IOException {
-        Path file = Distribution.root().resolve("docs/architecture.md");
+        Path file = Distribution.root().resolve("docs/development/architecture.md");
         String page = Files.readString(file);
         String picture = ModulePicture.of(
                 all,

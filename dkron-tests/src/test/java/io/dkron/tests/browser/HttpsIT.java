@@ -72,7 +72,7 @@ class HttpsIT {
                         "--http-cors-origins=" + FRIEND,
                         Manual.configFlag(
                                 folder,
-                                Manual.settings("reference/access.md", "http-client-grants"),
+                                Manual.settings("6-reference/access.md", "http-client-grants"),
                                 "/etc/dkron",
                                 folder.toString()))
                 .build()

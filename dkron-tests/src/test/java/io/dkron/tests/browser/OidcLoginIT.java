@@ -41,7 +41,7 @@ class OidcLoginIT {
         server = DkronProcess.in(folder)
                 .with(Manual.configFlag(
                         folder,
-                        Manual.settings("oidc.md", "oidc-issuer"),
+                        Manual.settings("5-operations/oidc.md", "oidc-issuer"),
                         "https://login.example.com/realms/staff",
                         provider.issuer(),
                         "/etc/dkron/oidc.secret",

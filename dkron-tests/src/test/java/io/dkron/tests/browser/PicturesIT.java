@@ -29,13 +29,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The pictures of docs/dashboard.md. With {@code -Ddkron.write=true} they are put there, else beside the test reports. */
+/** The pictures of docs/2-jobs/dashboard.md. With {@code -Ddkron.write=true} they are put there, else beside the test reports. */
 @ResourceLock(Chromium.ONE_AT_A_TIME)
 @ResourceLock(Site.USED)
 @ResourceLock(Company.USED)
 @WholeRun
 class PicturesIT {
-    private static final Path PAGE = Distribution.root().resolve("docs/dashboard.md");
+    private static final Path PAGE = Distribution.root().resolve("docs/2-jobs/dashboard.md");
     private static final Path KEPT = Distribution.root().resolve("docs/images");
     private static Api api;
     private static String running;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The examples of docs/cli.md, run as they are printed there, against a server. */
+/** The examples of docs/6-reference/cli.md, run as they are printed there, against a server. */
 @ResourceLock(SharedServer.ONE_AT_A_TIME)
 @WholeRun
 class CommandLinePageIT {
@@ -29,7 +29,7 @@ class CommandLinePageIT {
 
     @Test
     void theExamplesOfThePageWorkAsPrinted() throws Exception {
-        Matcher blocks = BLOCK.matcher(Files.readString(Distribution.root().resolve("docs/cli.md")));
+        Matcher blocks = BLOCK.matcher(Files.readString(Distribution.root().resolve("docs/6-reference/cli.md")));
         int number = 0;
         while (blocks.find()) {
             assertThat(Integer.parseInt(blocks.group(1)))

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The commands of {@code docs/clustering.md}, as printed. */
+/** The commands of {@code docs/5-operations/clustering.md}, as printed. */
 @WholeRun
 @Order(1) // before the browser's: it gives this machine interfaces, for which browsers drop connections
 @ResourceLock(PrintedCommands.ONE_AT_A_TIME)
@@ -19,7 +19,7 @@ class ClusteringPageIT {
     void theCommandsOfThePageWorkAsPrinted() throws Exception {
         try (OwnLoopback loopback = OwnLoopback.create();
                 PrintedCommands commands = new PrintedCommands(folder, loopback.prefix(), node -> "")) {
-            commands.run("docs/clustering.md");
+            commands.run("docs/5-operations/clustering.md");
         }
     }
 }

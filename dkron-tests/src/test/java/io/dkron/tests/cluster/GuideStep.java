@@ -5,7 +5,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * A block of a guide, with the comment above it that says how to run it. {@code docs/development.md} lists the kinds.
+ * A block of a guide, with the comment above it that says how to run it. {@code docs/development/building.md} lists the kinds.
  *
  * @param line where the comment is, from 1
  */

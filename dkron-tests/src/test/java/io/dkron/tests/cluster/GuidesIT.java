@@ -27,7 +27,7 @@ class GuidesIT {
 
     static List<String> guides() throws IOException {
         Path root = Distribution.root();
-        try (Stream<Path> pages = Files.list(root.resolve("docs"))) {
+        try (Stream<Path> pages = Files.walk(root.resolve("docs"))) {
             return Stream.concat(Stream.of(root.resolve("README.md")), pages.sorted())
                     .map(page -> root.relativize(page).toString())
                     .filter(page -> page.endsWith(".md") && text(page).contains("\n<!-- run: "))

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 
 /**
  * The commands of a page of the documentation, run as printed and in the order of their numbers, in one folder. A comment
- * above each block says what is to be done with it; {@code docs/clustering.md} explains these comments. As in a user's
+ * above each block says what is to be done with it; {@code docs/5-operations/clustering.md} explains these comments. As in a user's
  * shell, what a command exports is there for the later ones, but not for the nodes. Not thread-safe.
  */
 final class PrintedCommands implements AutoCloseable {

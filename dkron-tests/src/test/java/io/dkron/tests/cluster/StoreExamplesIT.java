@@ -37,7 +37,7 @@ class StoreExamplesIT {
     void aJobRunsAndIsInTheStore(String backend, String page, String printedAddress, String user) {
         try (StoreServer store = source(backend).create()) {
             store.start();
-            try (DkronProcess server = server("stores/" + page + ".md", printedAddress, store.machine())) {
+            try (DkronProcess server = server("5-operations/stores/" + page + ".md", printedAddress, store.machine())) {
                 Api api = server.api();
                 api.save(Api.base("hello").put("schedule", "@every 1s"));
                 await("a successful run")

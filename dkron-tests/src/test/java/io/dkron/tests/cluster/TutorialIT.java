@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The commands of {@code docs/tutorial.md}, as printed. */
+/** The commands of {@code docs/1-start/tutorial.md}, as printed. */
 @WholeRun
 @Order(1) // before the browser's: it gives this machine interfaces, for which browsers drop connections
 @ResourceLock(PrintedCommands.ONE_AT_A_TIME)
@@ -21,7 +21,7 @@ class TutorialIT {
         Files.createSymbolicLink(folder.resolve("dkron"), Path.of("bin/dkron")); // the page is written for a checkout
         try (OwnLoopback loopback = OwnLoopback.create();
                 PrintedCommands commands = new PrintedCommands(folder, loopback.prefix(), node -> "")) {
-            commands.run("docs/tutorial.md");
+            commands.run("docs/1-start/tutorial.md");
         }
     }
 }

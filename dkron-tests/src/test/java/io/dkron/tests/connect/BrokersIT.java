@@ -91,7 +91,7 @@ class BrokersIT {
 
     /** Call it after another job has loaded the client library, which on a busy machine can outlast the default timeout. */
     private static void runTheManualsExample(String executor, String... changes) {
-        run(Manual.job("brokers.md", executor, changes), "success");
+        run(Manual.job("2-jobs/brokers.md", executor, changes), "success");
     }
 
     /** A job; of equal keys the last counts. */

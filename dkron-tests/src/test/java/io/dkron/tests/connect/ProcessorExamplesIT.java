@@ -31,7 +31,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** The manual's first example of each processor delivers the output. */
 @ResourceLock(SharedServer.ONE_AT_A_TIME)
 class ProcessorExamplesIT {
-    private static final String PAGE = "output.md";
+    private static final String PAGE = "2-jobs/output.md";
     private static final String SCRIPT = "/opt/reconcile.sh";
 
     @RegisterExtension

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Container jobs through the API of the distribution. */
 @Execution(ExecutionMode.SAME_THREAD)
 class ContainerJobIT {
-    private static final String PAGE = "containers.md";
+    private static final String PAGE = "2-jobs/containers.md";
     private static final String CODE = "io.dkron.agent.container.";
 
     @AutoClose

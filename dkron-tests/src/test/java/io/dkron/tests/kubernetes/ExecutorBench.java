@@ -88,7 +88,7 @@ final class ExecutorBench implements AutoCloseable {
 
     /** @param config each {@code key=value} */
     static ObjectNode job(String name, String... config) {
-        ObjectNode job = Manual.job("kubernetes.md", "report", "alpine:3.20", "localhost/busybox:1")
+        ObjectNode job = Manual.job("2-jobs/kubernetes.md", "report", "alpine:3.20", "localhost/busybox:1")
                 .put("name", name)
                 .put("schedule", "@manually");
         for (String entry : config) {

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The commands and programs of {@code docs/clients.md}, as printed. They install the newest packages of PyPI and npm. */
+/** The commands and programs of {@code docs/4-applications/clients.md}, as printed. They install the newest packages of PyPI and npm. */
 @WholeRun
 @ResourceLock(SharedServer.ONE_AT_A_TIME)
 class GeneratedClientsIT {
-    private static final String PAGE = "clients.md";
+    private static final String PAGE = "4-applications/clients.md";
 
     @TempDir
     Path folder;

@@ -116,7 +116,7 @@ class JavaApplicationsIT {
     @Test
     void theManualsDependencyAndTenLinesRunAJobInANewProject() throws Exception {
         createToken("hello");
-        List<String> jars = resolve(Manual.blocks("java.md", "xml").get(0));
+        List<String> jars = resolve(Manual.blocks("4-applications/java.md", "xml").get(0));
         Files.writeString(folder.resolve("Main.java"), Manual.javaWith("class Main"));
 
         Application main = java(jars, "Main.java");
@@ -148,7 +148,7 @@ class JavaApplicationsIT {
     void theManualsTestRunsWithoutTheServersClasses() throws Exception {
         createToken("tested");
         List<String> jars =
-                resolve(Manual.blocks("java.md", "xml").get(0).replace("dkron-worker", "dkron-worker-test"));
+                resolve(Manual.blocks("4-applications/java.md", "xml").get(0).replace("dkron-worker", "dkron-worker-test"));
         Files.writeString(folder.resolve("Check.java"), """
                 import io.dkron.worker.*; import io.dkron.worker.test.*; import java.time.*; import java.util.*;
                 class Check { public static void main(String[] args) {
@@ -215,7 +215,7 @@ class JavaApplicationsIT {
 
     @Test
     void theManualsSpringApplicationRunsItsJobAndItsTask() throws Exception {
-        String page = "spring.md";
+        String page = "4-applications/spring.md";
         startFromTheManual(
                 Framework.SPRING_BOOT_4,
                 page,
@@ -226,7 +226,7 @@ class JavaApplicationsIT {
 
     @Test
     void theManualsCdiBeanRunsItsJob() throws Exception {
-        startFromTheManual(Framework.OPEN_LIBERTY, "cdi.md", "https://dkron.example.com");
+        startFromTheManual(Framework.OPEN_LIBERTY, "4-applications/cdi.md", "https://dkron.example.com");
     }
 
     /** Builds the page's first class and first properties, starts them with nothing but a token, and runs the job. */

@@ -51,7 +51,7 @@ class PublishedLibrariesIT {
     /** From a copy, because other tests are reading the jars of this checkout. */
     private static void deploy(Path copy) throws Exception {
         Command.run("bash", "-O", "extglob", "-c", COPY, Distribution.root().toString(), copy.toString());
-        String command = Manual.blockWith("development.md", "sh", " deploy ")
+        String command = Manual.blockWith("development/building.md", "sh", " deploy ")
                 .replaceFirst("mvn", "-Dmaven.install.skip -Drevision=" + VERSION)
                 .replaceFirst("https://\\S+", repository.toUri().toString());
         LibraryInstallation.maven(copy, command.split("[\\s\\\\]+"));
@@ -71,7 +71,7 @@ class PublishedLibrariesIT {
                 <pluginRepositories><pluginRepository>
                     <id>plugins</id><url>%s</url><releases><checksumPolicy>ignore</checksumPolicy></releases>
                 </pluginRepository></pluginRepositories></project>""".formatted(
-                        Manual.blockWith("development.md", "xml", "dkron-bom")
+                        Manual.blockWith("development/building.md", "xml", "dkron-bom")
                                 .replaceFirst("<version>[^<]+", "<version>" + VERSION),
                         dependencies,
                         repository.toUri(),

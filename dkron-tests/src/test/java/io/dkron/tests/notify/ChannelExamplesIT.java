@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * manual's first login, with a password.
  */
 class ChannelExamplesIT {
-    private static final String PAGE = "notifications.md";
+    private static final String PAGE = "2-jobs/notifications.md";
     private static final String PASSWORD = "correct horse";
     private static final String[] AS_ANNA = {
         "Authorization", "Basic " + Base64.getEncoder().encodeToString(("anna:" + PASSWORD).getBytes(UTF_8))
@@ -56,7 +56,7 @@ class ChannelExamplesIT {
         String settings = Manual.settings(PAGE, "public-url")
                 + Manual.settings(PAGE, "pre-webhook-endpoint")
                 + Manual.settings(PAGE, "cronitor-endpoint")
-                + Manual.settings("alerts.md", "heartbeat-url");
+                + Manual.settings("2-jobs/alerts.md", "heartbeat-url");
         assertThat(settings).contains(Manual.blocks(PAGE, "yaml").get(0));
         server = DkronProcess.in(folder)
                 .with(Manual.configFlag(
@@ -65,7 +65,7 @@ class ChannelExamplesIT {
                         "https://",
                         "http://127.0.0.1:" + receiver.getAddress().getPort() + "/"))
                 .with(Manual.serverFlags(
-                        "reference/access.md",
+                        "6-reference/access.md",
                         " --http-cert-file api.pem --http-key-file api.key --data-dir /var/lib/dkron",
                         ""))
                 .start();
@@ -74,7 +74,7 @@ class ChannelExamplesIT {
 
     private static void addAnna() {
         List<String> commands = Manual.adapted(
-                        Manual.blocks("reference/access.md", "sh").get(0),
+                        Manual.blocks("6-reference/access.md", "sh").get(0),
                         "/var/lib/dkron",
                         server.data().toString())
                 .lines()

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One server with the manual's settings for a mail server and a webhook, and what they get. */
 class NotificationsIT {
-    private static final String PAGE = "notifications.md";
+    private static final String PAGE = "2-jobs/notifications.md";
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final List<JsonNode> POSTED = new CopyOnWriteArrayList<>();
     private static final CountDownLatch OVER = new CountDownLatch(1);

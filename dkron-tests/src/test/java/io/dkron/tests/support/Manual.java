@@ -37,7 +37,7 @@ public final class Manual {
 
     /** The first example in Java that contains this text. */
     public static String javaWith(String text) {
-        return blockWith("java.md", "java", text);
+        return blockWith("4-applications/java.md", "java", text);
     }
 
     public static String blockWith(String page, String language, String text) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The server's side, with requests as {@code docs/workers.md} shows them. */
+/** The server's side, with requests as {@code docs/4-applications/workers.md} shows them. */
 @ResourceLock(LoginServer.ONE_AT_A_TIME)
 class WorkerProtocolIT {
     private static final String APP = "by-hand";

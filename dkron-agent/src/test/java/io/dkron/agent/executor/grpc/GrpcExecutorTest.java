@@ -371,10 +371,10 @@ class GrpcExecutorTest {
         }
     }
 
-    /** The example of docs/grpc.md, at the test's server. */
+    /** The example of docs/2-jobs/grpc.md, at the test's server. */
     @Test
     void theExampleOfTheDocumentationWorks() throws IOException {
-        String page = Files.readString(Path.of("../docs/grpc.md"));
+        String page = Files.readString(Path.of("../docs/2-jobs/grpc.md"));
         int from = page.indexOf("```json") + 7;
         JobDefinition job = JobJson.read(
                         page.substring(from, page.indexOf("```", from)).getBytes(UTF_8))

@@ -660,10 +660,10 @@ class HttpExecutorTest {
         }
     }
 
-    /** The example of docs/http.md; its host is reached through a proxy that answers for it. */
+    /** The example of docs/2-jobs/http.md; its host is reached through a proxy that answers for it. */
     @Test
     void theExampleOfTheDocumentationWorks() throws Exception {
-        String page = Files.readString(Path.of("../docs/http.md"));
+        String page = Files.readString(Path.of("../docs/2-jobs/http.md"));
         int from = page.indexOf("```json") + 7;
         JobDefinition job = JobJson.read(
                         page.substring(from, page.indexOf("```", from)).getBytes(UTF_8))

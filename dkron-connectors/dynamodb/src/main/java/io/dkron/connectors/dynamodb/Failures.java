@@ -43,7 +43,7 @@ final class Failures {
             Map.entry("ExpiredTokenException", "the credentials have expired; renew them"),
             Map.entry(
                     "AccessDeniedException",
-                    "the credentials do not permit this; grant the actions that docs/stores/dynamodb.md lists"),
+                    "the credentials do not permit this; grant the actions that docs/5-operations/stores/dynamodb.md lists"),
             Map.entry("ResourceNotFoundException", "the table is gone; restart this server, which creates it"),
             Map.entry("ThrottlingException", "throttled until the timeout; use on-demand capacity, or provision more"),
             Map.entry(

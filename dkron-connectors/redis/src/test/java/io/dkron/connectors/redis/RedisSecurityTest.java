@@ -87,7 +87,7 @@ class RedisSecurityTest {
                 .hasMessageContaining("/none.pem");
     }
 
-    /** The rights that docs/stores/redis.md tells; without config, health says what nobody could check. */
+    /** The rights that docs/5-operations/stores/redis.md tells; without config, health says what nobody could check. */
     @Test
     void aUserWithFewRightsIsEnough() {
         try (RedisStore store = RedisStore.open(request(users.machine(), "dkron", "right-secret", Tls.OFF))) {

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** The user that docs/stores/redis.md tells to make. */
+/** The user that docs/5-operations/stores/redis.md tells to make. */
 final class Rights {
     static final String USER = "dkron";
     static final String PASSWORD = "right-secret";
@@ -18,7 +18,7 @@ final class Rights {
 
     /** Makes it, with no more than Redis 6.2 would give it: there all of CLUSTER counts as dangerous. */
     static void grant(RedisServer server, boolean clustered) throws IOException {
-        String rule = Files.readAllLines(Path.of("..", "..", "docs", "stores", "redis.md")).stream()
+        String rule = Files.readAllLines(Path.of("..", "..", "docs", "5-operations", "stores", "redis.md")).stream()
                 .map(String::strip)
                 .filter(line -> line.startsWith("ACL SETUSER " + USER) && line.contains("~{") == clustered)
                 .findFirst()
