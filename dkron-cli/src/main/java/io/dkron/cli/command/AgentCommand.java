@@ -25,11 +25,11 @@ import picocli.CommandLine.ParseResult;
 public final class AgentCommand implements Callable<Integer> {
     private final CommandSpec spec = CommandSpec.wrapWithoutInspection(this);
 
-    private AgentCommand() {
-        spec.name("agent");
-        spec.usageMessage()
-                .customSynopsis("dkron agent [FLAGS]")
-                .description("Run a node. With --server it also schedules jobs and serves the API.");
+    private final boolean onlyChecks;
+
+    private AgentCommand(String command, String description, boolean onlyChecks) {
+        this.onlyChecks = onlyChecks;
+        spec.usageMessage().customSynopsis("dkron " + command + " [FLAGS]").description(description);
         spec.parser().collectErrors(true).unmatchedArgumentsAllowed(true).overwrittenOptionsAllowed(true);
         for (Setting setting : Setting.values()) {
             if (setting.isFlag()) {
@@ -39,8 +39,19 @@ public final class AgentCommand implements Callable<Integer> {
     }
 
     static CommandLine line() {
-        AgentCommand command = new AgentCommand();
-        CommandLine line = new CommandLine(command.spec);
+        String description = "Run a node. With --server it also schedules jobs and serves the API.";
+        return new AgentCommand("agent", description, false).asLine();
+    }
+
+    /** {@code dkron upgrade-check node}, which takes the same flags. */
+    static CommandLine checkingLine() {
+        String description =
+                "Check a node's flags, variables and configuration file as dkron agent would, but start nothing.";
+        return new AgentCommand("upgrade-check node", description, true).asLine();
+    }
+
+    private CommandLine asLine() {
+        CommandLine line = new CommandLine(spec);
         line.setExpandAtFiles(false);
         return line;
     }
@@ -82,7 +93,14 @@ public final class AgentCommand implements Callable<Integer> {
         List<String> mistakes = new ArrayList<>();
         parsed.errors().forEach(error -> mistakes.add(text(error)));
         parsed.unmatched().forEach(argument -> mistakes.add(unknown(argument)));
-        return new NodeLauncher(flags(parsed), mistakes, DkronCommand::train).run();
+        NodeLauncher launcher = new NodeLauncher(flags(parsed), mistakes, DkronCommand::train);
+        return onlyChecks ? print(launcher.check()) : launcher.run();
+    }
+
+    private int print(List<String> findings) {
+        (findings.isEmpty() ? List.of("Nothing in these settings needs attention.") : findings)
+                .forEach(spec.commandLine().getOut()::println);
+        return findings.isEmpty() ? 0 : 1;
     }
 
     private static String text(Exception error) {

@@ -34,6 +34,7 @@ import io.dkron.cli.print.StandardOutput;
 import io.dkron.cli.print.Terminal;
 import io.dkron.cli.queue.PoolCommand;
 import io.dkron.cli.queue.QueueCommand;
+import io.dkron.cli.upgrade.UpgradeCheckCommand;
 import java.io.ByteArrayInputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -96,7 +97,8 @@ public final class DkronCommand implements Callable<Integer> {
             "report",
             "backup",
             "restore",
-            "check-plugin");
+            "check-plugin",
+            "upgrade-check");
 
     private static final Set<String> DESCRIBING_ALL = Set.of("help", "doc", "completion");
 
@@ -120,7 +122,8 @@ public final class DkronCommand implements Callable<Integer> {
         CommandLine line = lineFor(Surroundings.here(), arguments);
         line.setOut(new StandardOutput(
                 new FileOutputStream(FileDescriptor.out), Platform.outputCharset(Terminal::isAttached)));
-        boolean agent = arguments.length > 0 && arguments[0].equals("agent");
+        boolean agent = (arguments.length > 0 && arguments[0].equals("agent"))
+                || (arguments.length > 1 && arguments[0].equals("upgrade-check") && arguments[1].equals("node"));
         return line.execute(agent ? AgentCommand.withBooleans(arguments) : arguments);
     }
 
@@ -157,6 +160,8 @@ public final class DkronCommand implements Callable<Integer> {
                         switch (name) {
                             case "agent" -> AgentCommand.line();
                             case "job" -> JobCommand.line(factory, second);
+                            case "upgrade-check" ->
+                                new CommandLine(command, factory).addSubcommand("node", AgentCommand.checkingLine());
                             default -> new CommandLine(command, factory);
                         });
             }
@@ -221,6 +226,7 @@ public final class DkronCommand implements Callable<Integer> {
         commands.put("doc", DocCommand.class);
         commands.put("completion", CompletionCommand.class);
         commands.put("optimize", OptimizeCommand.class);
+        commands.put("upgrade-check", UpgradeCheckCommand.class);
         commands.put("help", HelpCommand.class);
         commands.put("agent", AgentCommand.class);
         return Collections.unmodifiableMap(commands);

@@ -55,6 +55,14 @@ public final class NodeLauncher {
                 : new AgentProcess(settings, found.get().warnings(), reloading).run();
     }
 
+    /** The errors and warnings of the settings. It starts nothing. */
+    public List<String> check() {
+        List<String> findings = new ArrayList<>();
+        read().ifPresent(found -> found.warnings().forEach(warning -> findings.add("The node would warn: " + warning)));
+        mistakes.forEach(mistake -> findings.add("The node would not start: " + mistake));
+        return findings;
+    }
+
     /** Valid settings, and warnings about them. */
     private record Found(Settings settings, List<String> warnings) {}
 

@@ -91,10 +91,11 @@ public final class OpenedStore implements AutoCloseable {
     public Store asSource(Consumer<String> notices) {
         Optional<Replica> found = replica();
         if (found.filter(replica -> replica.clustered() && replica.killed()).isPresent()) {
-            throw new StoreException(dataDir + ": this server of a cluster was not stopped normally, and may lack"
-                    + " changes that the others acknowledged. Start a majority of the servers and wait until they are"
-                    + " ready. Then stop the followers, stop the leader, and copy from the leader's data directory. If"
-                    + " the majority is lost, first recover the cluster with raft/peers.json (docs/5-operations/clustering.md)");
+            throw new StoreException(
+                    dataDir + ": this server of a cluster was not stopped normally, and may lack"
+                            + " changes that the others acknowledged. Start a majority of the servers and wait until they are"
+                            + " ready. Then stop the followers, stop the leader, and copy from the leader's data directory. If"
+                            + " the majority is lost, first recover the cluster with raft/peers.json (docs/5-operations/clustering.md)");
         }
         return found.map(replica -> content(replica, notices)).orElse(client);
     }

@@ -3,8 +3,10 @@ package io.dkron.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.cli.job.Surroundings;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Set;
@@ -36,6 +38,22 @@ class DkronCommandTest {
                 .hasSize(5)
                 .element(1)
                 .isEqualTo("Agent Protocol: 5 (Understands back to: 2)");
+    }
+
+    @Test
+    void theCheckOfANodeNamesWhatWouldStopItAndStartsNothing(@TempDir Path folder) throws IOException {
+        String data = "--data-dir=" + folder.resolve("data");
+        String config = "--config=" + Files.writeString(folder.resolve("dkron.yml"), "hold-features: true\n");
+
+        assertThat(run("upgrade-check", "node", "--server=true", data)).isZero();
+        assertThat(run("upgrade-check", "node", data, config)).isEqualTo(1);
+        assertThat(run("upgrade-check", "node", data, "--bind-addr=10.0.0.2", "--join=10.0.0.1"))
+                .isEqualTo(1);
+
+        assertThat(out.toString())
+                .containsSubsequence(
+                        "Nothing", "would not start", "hold-features", "would not start", "--trusted-network");
+        assertThat(folder.resolve("data")).doesNotExist();
     }
 
     @Test
