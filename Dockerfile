@@ -10,7 +10,7 @@ COPY . /src
 RUN bash -c '. /src/tools/packages.sh && use_current_maven && cd /src && mvn -B -q -Dfast -Dmaven.test.skip -pl liberty -am package'
 
 FROM java
-LABEL org.opencontainers.image.version=1.0.0
+LABEL org.opencontainers.image.version=2.0.0
 COPY --from=build /src/liberty/target/dkron /opt/dkron
 # Any user id can create the data directory in the volume, and then has it alone.
 RUN ln -s /opt/dkron/bin/dkron /usr/local/bin/ && dkron optimize && chmod -R a+rX /opt/dkron \

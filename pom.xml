@@ -43,7 +43,7 @@
 
     <properties>
         <!-- The version of everything. tools/version.py changes it here and in the files that repeat it. -->
-        <revision>1.0.0</revision>
+        <revision>2.0.0</revision>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <!-- Fixed, so that two builds of one commit are the same bytes. -->
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>

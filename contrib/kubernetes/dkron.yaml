@@ -100,7 +100,7 @@ spec:
       # Jobs can read the agent's environment, so only this container gets the cluster key. It ends before the agent starts.
       initContainers:
         - name: agent-key
-          image: "dkron:1.0.0"
+          image: "dkron:2.0.0"
           command: [sh, -c, 'dkron keygen --agent > /run/dkron-key/agent']
           env:
             - name: DKRON_ENCRYPT
@@ -122,7 +122,7 @@ spec:
             - {name: tmp, mountPath: /tmp}
       containers:
         - name: dkron
-          image: "dkron:1.0.0"
+          image: "dkron:2.0.0"
           command: [sh, -c, 'read -r DKRON_ENCRYPT < /run/dkron-key/agent && export DKRON_ENCRYPT && exec dkron "$@"', sh]
           args:
             - agent
@@ -230,7 +230,7 @@ spec:
               app.kubernetes.io/component: server
       containers:
         - name: dkron
-          image: "dkron:1.0.0"
+          image: "dkron:2.0.0"
           args:
             - agent
             - --bind-addr=$(POD_IP)

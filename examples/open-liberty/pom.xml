@@ -22,7 +22,7 @@
         <dependency>
             <groupId>io.dkron</groupId>
             <artifactId>dkron-cdi</artifactId>
-            <version>1.0.0</version>
+            <version>2.0.0</version>
         </dependency>
     </dependencies>
 

@@ -30,7 +30,7 @@
         <dependency>
             <groupId>io.dkron</groupId>
             <artifactId>dkron-spring-boot-starter</artifactId>
-            <version>1.0.0</version>
+            <version>2.0.0</version>
         </dependency>
     </dependencies>
 

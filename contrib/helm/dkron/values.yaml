@@ -1,5 +1,5 @@
 # Built from the Dockerfile, and pushed to a registry of yours.
-image: dkron:1.0.0
+image: dkron:2.0.0
 imagePullSecrets: []
 # A Secret with the keys "encrypt" (from dkron keygen) and "password" (of the user admin).
 secret: dkron

@@ -25,7 +25,8 @@ class PropertyDefaultsTest {
 
     static Stream<Arguments> manual() throws IOException {
         return ROW_WITH_DEFAULT
-                .matcher(Files.readString(Path.of("../docs/4-applications/java.md")) + Files.readString(Path.of("../docs/4-applications/spring.md")))
+                .matcher(Files.readString(Path.of("../docs/4-applications/java.md"))
+                        + Files.readString(Path.of("../docs/4-applications/spring.md")))
                 .results()
                 .map(row -> Arguments.of(row.group(1), row.group(2).replace("`", "")));
     }

@@ -14,8 +14,8 @@ import java.util.Set;
 /** The checked content of a {@link WorkerRequest}. {@code docs/4-applications/workers.md} describes those that workers send. */
 public sealed interface WorkerCall {
 
-    /** @param tasks whether it hands payloads to its methods; an older worker would run a task without its payload */
     /**
+     * @param tasks whether it hands payloads to its methods; an older worker would run a task without its payload
      * @param pipelines its library knows items, and the tasks of pipelines
      * @param volume its {@code workspace-volume}; empty if it has none
      */

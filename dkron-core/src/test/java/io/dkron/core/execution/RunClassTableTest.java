@@ -54,7 +54,9 @@ class RunClassTableTest {
             row(
                     "counts in the job's counters and [reports](../2-jobs/alerts.md)",
                     (each, job) -> each.countsInTotals(job.definition())),
-            row("counts in the [metrics](../5-operations/monitoring.md#of-single-jobs) of executions", RunClass::countsInMetrics),
+            row(
+                    "counts in the [metrics](../5-operations/monitoring.md#of-single-jobs) of executions",
+                    RunClass::countsInMetrics),
             row("is [notified](../2-jobs/notifications.md) when it fails", RunClass::isNotified),
             row("is notified when it succeeds, as `notify_on` says", RunClass::notifiesOfSuccess),
             row("is watched by `longest`", (each, job) -> each.isTimed(job.definition())),
@@ -69,7 +71,9 @@ class RunClassTableTest {
                     RunClass::hasDeadline),
             row("is cancelled by `overlap: replace`", RunClass::isReplaceable),
             row("sets the next run of `@after`, and deletes an `ephemeral` job", RunClass::advancesJob),
-            row("takes only [pool and node slots](../2-jobs/queues.md) for which no other run waits", RunClass::yieldsSlots),
+            row(
+                    "takes only [pool and node slots](../2-jobs/queues.md) for which no other run waits",
+                    RunClass::yieldsSlots),
             row("gives its pool slots back until its retry", RunClass::retriesAsNewRun),
             cells(
                     "shares the limits of [retention](jobs.md#retention) with",

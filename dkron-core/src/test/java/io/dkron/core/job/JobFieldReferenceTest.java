@@ -82,7 +82,8 @@ class JobFieldReferenceTest {
             case RETRIES ->
                 "[retries and timeout](jobs.md#retries-and-timeout), [when a machine fails](../2-jobs/machine-failures.md)";
             case ALERTS -> "[alerts](../2-jobs/alerts.md)";
-            case OUTPUT -> "[processors](../2-jobs/output.md#processors), [whole outputs](../2-jobs/output.md#whole-outputs)";
+            case OUTPUT ->
+                "[processors](../2-jobs/output.md#processors), [whole outputs](../2-jobs/output.md#whole-outputs)";
             case NOTIFICATIONS -> "[notifications](../2-jobs/notifications.md)";
         };
     }

@@ -63,7 +63,8 @@ class JobExamplesIT {
                         "5-operations/platforms.md",
                         "6-reference/queues.md",
                         "2-jobs/machine-failures.md",
-                        "2-jobs/webhooks.md")
+                        "2-jobs/webhooks.md",
+ Manual.WALKTHROUGHS + "job-examples.md")
                 .flatMap(page -> JobExample.of(page).stream())
                 .toList();
     }

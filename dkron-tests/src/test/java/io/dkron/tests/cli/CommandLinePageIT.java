@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Command;
 import io.dkron.tests.support.Distribution;
+import io.dkron.tests.support.Manual;
 import io.dkron.tests.support.SharedServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
@@ -27,9 +29,10 @@ class CommandLinePageIT {
     @TempDir
     Path folder;
 
-    @Test
-    void theExamplesOfThePageWorkAsPrinted() throws Exception {
-        Matcher blocks = BLOCK.matcher(Files.readString(Distribution.root().resolve("docs/6-reference/cli.md")));
+    @ParameterizedTest
+    @ValueSource(strings = {"6-reference/cli.md", Manual.WALKTHROUGHS + "cli.md"})
+    void theExamplesOfThePageWorkAsPrinted(String page) throws Exception {
+        Matcher blocks = BLOCK.matcher(Manual.text(page));
         int number = 0;
         while (blocks.find()) {
             assertThat(Integer.parseInt(blocks.group(1)))

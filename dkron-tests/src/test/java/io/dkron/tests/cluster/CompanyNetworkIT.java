@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * The cluster of {@code docs/6-reference/access.md}, with a key and HTTPS: it starts as printed, and keeps to itself what
+ * The cluster of {@code docs/5-operations/clustering.md}, with a key and HTTPS: it starts as printed, and keeps to itself what
  * it does.
  */
 @WholeRun
@@ -47,7 +47,7 @@ class CompanyNetworkIT {
                 Eavesdropper eavesdropper = Eavesdropper.start(loopback, folder, NODES);
                 PrintedCommands commands =
                         new PrintedCommands(folder, loopback.prefix(), CompanyNetworkIT::overheard)) {
-            commands.run("docs/6-reference/access.md");
+            commands.run("docs/5-operations/clustering.md");
             commands.until("\"s1\" \"s2\" \"s3\" \"a1\" \"a2\"", MEMBERS);
             aJobWithoutTagsRunsOnBothAgentsAndNoServer(commands);
             aTeamReachesOnlyItsAgent(commands);

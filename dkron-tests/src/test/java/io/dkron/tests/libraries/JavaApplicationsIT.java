@@ -116,7 +116,8 @@ class JavaApplicationsIT {
     @Test
     void theManualsDependencyAndTenLinesRunAJobInANewProject() throws Exception {
         createToken("hello");
-        List<String> jars = resolve(Manual.blocks("4-applications/java.md", "xml").get(0));
+        List<String> jars =
+                resolve(Manual.blocks("4-applications/java.md", "xml").get(0));
         Files.writeString(folder.resolve("Main.java"), Manual.javaWith("class Main"));
 
         Application main = java(jars, "Main.java");
@@ -147,8 +148,8 @@ class JavaApplicationsIT {
     @Test
     void theManualsTestRunsWithoutTheServersClasses() throws Exception {
         createToken("tested");
-        List<String> jars =
-                resolve(Manual.blocks("4-applications/java.md", "xml").get(0).replace("dkron-worker", "dkron-worker-test"));
+        List<String> jars = resolve(
+                Manual.blocks("4-applications/java.md", "xml").get(0).replace("dkron-worker", "dkron-worker-test"));
         Files.writeString(folder.resolve("Check.java"), """
                 import io.dkron.worker.*; import io.dkron.worker.test.*; import java.time.*; import java.util.*;
                 class Check { public static void main(String[] args) {

@@ -18,7 +18,8 @@ final class ReverseProxy extends ServerProcess {
 
     static ReverseProxy before(String server) throws IOException {
         ReverseProxy proxy = new ReverseProxy(program("nginx", "nginx/usr/sbin/nginx"));
-        String location = Manual.blocks("5-operations/install.md", "nginx").get(0).replace("http://127.0.0.1:8080", server);
+        String location =
+                Manual.blocks("5-operations/install.md", "nginx").get(0).replace("http://127.0.0.1:8080", server);
         Files.writeString(proxy.folder().resolve("nginx.conf"), """
                 daemon off; master_process off; pid pid; error_log stderr;
                 events {}

@@ -14,6 +14,9 @@ import java.util.stream.Collectors;
 
 /** The manual's examples. Tests that take them from here run with the defaults that a new user gets. */
 public final class Manual {
+    /** Examples in the manual's notation that only tests read; as a page, for {@link #text}. */
+    public static final String WALKTHROUGHS = "../dkron-tests/src/test/resources/walkthroughs/";
+
     private static final Pattern SERVER = Pattern.compile("(?m)^ *(?:bin/)?dkron agent --server (.*)$");
     private static final Pattern EXPORT = Pattern.compile("(?m)^ *export (\\w+)=(\\S+)");
 

@@ -82,7 +82,8 @@ record Session(Link commits, Link reads, KeyNames keys, boolean replicated, bool
             }
             if (mayNot(e.getMessage())) {
                 throw CallFailedException.refused(
-                        "this user lacks permissions (" + e.getMessage() + "); see docs/5-operations/stores/redis.md", e);
+                        "this user lacks permissions (" + e.getMessage() + "); see docs/5-operations/stores/redis.md",
+                        e);
             } // else the server accepts no writes at the moment; commits will say so, and reads work
         }
     }
