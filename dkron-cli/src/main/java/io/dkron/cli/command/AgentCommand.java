@@ -1,6 +1,7 @@
 package io.dkron.cli.command;
 
 import io.dkron.cli.launch.NodeLauncher;
+import io.dkron.cli.upgrade.NodeCheck;
 import io.dkron.core.config.ListText;
 import io.dkron.core.config.RemovedSettings;
 import io.dkron.core.config.Setting;
@@ -94,13 +95,7 @@ public final class AgentCommand implements Callable<Integer> {
         parsed.errors().forEach(error -> mistakes.add(text(error)));
         parsed.unmatched().forEach(argument -> mistakes.add(unknown(argument)));
         NodeLauncher launcher = new NodeLauncher(flags(parsed), mistakes, DkronCommand::train);
-        return onlyChecks ? print(launcher.check()) : launcher.run();
-    }
-
-    private int print(List<String> findings) {
-        (findings.isEmpty() ? List.of("Nothing in these settings needs attention.") : findings)
-                .forEach(spec.commandLine().getOut()::println);
-        return findings.isEmpty() ? 0 : 1;
+        return onlyChecks ? NodeCheck.print(launcher.check(), spec.commandLine().getOut()) : launcher.run();
     }
 
     private static String text(Exception error) {

@@ -55,21 +55,22 @@ public final class NodeLauncher {
                 : new AgentProcess(settings, found.get().warnings(), reloading).run();
     }
 
-    /** The errors and warnings of the settings. It starts nothing. */
-    public List<String> check() {
-        List<String> findings = new ArrayList<>();
-        read().ifPresent(found -> found.warnings().forEach(warning -> findings.add("The node would warn: " + warning)));
-        mistakes.forEach(mistake -> findings.add("The node would not start: " + mistake));
-        return findings;
+    /** Reads the settings as {@link #run} does, but starts nothing. */
+    public Validated<Found> check() {
+        return validated(read());
     }
 
-    /** Valid settings, and warnings about them. */
-    private record Found(Settings settings, List<String> warnings) {}
+    /** Valid settings, warnings about them, and the configuration file if there is one. */
+    public record Found(Settings settings, List<String> warnings, Optional<Path> file) {}
 
     /** Reads flags, environment and file again. */
     private Validated<Settings> readAgain() {
         mistakes.clear();
-        return read().<Validated<Settings>>map(found -> new Validated.Valid<>(found.settings()))
+        return validated(read().map(Found::settings));
+    }
+
+    private <T> Validated<T> validated(Optional<T> value) {
+        return value.<Validated<T>>map(Validated.Valid::new)
                 .orElseGet(() -> new Validated.Invalid<>(mistakes.stream()
                         .map(mistake -> new Problem("", mistake))
                         .toList()));
@@ -102,7 +103,7 @@ public final class NodeLauncher {
         List<String> warnings = new ArrayList<>(settings.warnings());
         warnings.addAll(SelfMember.warnings(settings));
         file.ifPresent(read -> warnings.addAll(read.warnings()));
-        return Optional.of(new Found(settings, warnings));
+        return Optional.of(new Found(settings, warnings, file.map(ConfigFile::path)));
     }
 
     private Optional<ConfigFile> file(SettingSource variables) {

@@ -19,6 +19,8 @@ enum Advice {
     OPEN_SECRET(
             "secrets",
             "A secret without a scope will be closed to limited editors. If they use it, give it --jobs or --caller."),
+    VERSION_TAG(
+            "jobs", "These jobs select nodes by the version 1.0.0, so no upgraded node will run them. Change the tag."),
     INVALID_RESULT(
             "jobs",
             "Recent runs wrote a result that was cut, skipped or masked. Such a run will fail. Correct the result."),

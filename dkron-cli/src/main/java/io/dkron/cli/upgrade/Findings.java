@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides which advice applies to the objects that the API of 1.0.0 returns, and collects their names. Does no I/O. */
 final class Findings {
@@ -73,6 +74,7 @@ final class Findings {
         for (Map<String, Object> job : jobs) {
             String name = Fields.text(job, "name");
             add(Advice.PIPELINE_NAME, name, pipelines.contains(name));
+            add(Advice.VERSION_TAG, name, selectsByVersion(Fields.object(job, "tags")));
             add(Advice.OVERLAP, name, !Fields.text(job, "overlap").isEmpty());
             add(Advice.JOIN_BY_PERIOD, name, !Fields.text(job, "join_period").isEmpty());
             Map<String, Object> hook = Fields.object(job, "hook");
@@ -83,6 +85,11 @@ final class Findings {
                             && Fields.text(hook, "dedupe").isEmpty());
             checkTimes(name, job);
         }
+    }
+
+    private static boolean selectsByVersion(Map<String, Object> tags) {
+        return Stream.of("version", "dkron_version")
+                .anyMatch(key -> Fields.text(tags, key).startsWith(CHECKED_VERSION));
     }
 
     private void checkTimes(String name, Map<String, Object> job) {

@@ -94,5 +94,6 @@ public final class UpgradeCheckCommand extends ApiCommand {
         }
         out().println("To check the settings of a node, run this on it: dkron upgrade-check node FLAGS");
         out().println("Job files and scripts are not checked: see docs/5-operations/upgrading.md");
+        out().println("The next apply will ask for all_nodes: true or false in each job without a count in its tags.");
     }
 }

@@ -42,18 +42,22 @@ class DkronCommandTest {
 
     @Test
     void theCheckOfANodeNamesWhatWouldStopItAndStartsNothing(@TempDir Path folder) throws IOException {
-        String data = "--data-dir=" + folder.resolve("data");
+        Path directory = Files.createDirectory(folder.resolve("data"));
+        String data = "--data-dir=" + directory;
         String config = "--config=" + Files.writeString(folder.resolve("dkron.yml"), "hold-features: true\n");
 
         assertThat(run("upgrade-check", "node", "--server=true", data)).isZero();
         assertThat(run("upgrade-check", "node", data, config)).isEqualTo(1);
         assertThat(run("upgrade-check", "node", data, "--bind-addr=10.0.0.2", "--join=10.0.0.1"))
                 .isEqualTo(1);
+        assertThat(run("upgrade-check", "node", "--server=true", data, "--webhook-url=http://127.0.0.1:1"))
+                .isEqualTo(1);
+        assertThat(run("upgrade-check", "node", data + "-missing")).isEqualTo(1);
 
         assertThat(out.toString())
                 .containsSubsequence(
-                        "Nothing", "would not start", "hold-features", "would not start", "--trusted-network");
-        assertThat(folder.resolve("data")).doesNotExist();
+                        "Nothing", "hold-features", "--trusted-network", "has no payload", "cannot be read");
+        assertThat(directory).isEmptyDirectory();
     }
 
     @Test

@@ -64,7 +64,7 @@ class JobExamplesIT {
                         "6-reference/queues.md",
                         "2-jobs/machine-failures.md",
                         "2-jobs/webhooks.md",
- Manual.WALKTHROUGHS + "job-examples.md")
+                        Manual.WALKTHROUGHS + "job-examples.md")
                 .flatMap(page -> JobExample.of(page).stream())
                 .toList();
     }

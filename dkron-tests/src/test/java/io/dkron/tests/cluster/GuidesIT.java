@@ -28,7 +28,7 @@ class GuidesIT {
     static List<String> guides() throws IOException {
         Path root = Distribution.root();
         try (Stream<Path> pages = Files.walk(root.resolve("docs"));
- Stream<Path> more = Files.list(root.resolve("docs").resolve(Manual.WALKTHROUGHS))) {
+                Stream<Path> more = Files.list(root.resolve("docs").resolve(Manual.WALKTHROUGHS))) {
             return Stream.concat(Stream.of(root.resolve("README.md")), Stream.concat(pages.sorted(), more.sorted()))
                     .map(page -> root.relativize(page.normalize()).toString())
                     .filter(page -> page.endsWith(".md") && text(page).contains("\n<!-- run: "))

@@ -62,6 +62,7 @@ class UpgradeCheckIT {
                             "server: " + server.url(),
                             "accounts: token:limited",
                             "secrets: open",
+                            "jobs: pinned",
                             "jobs: bad-result, large-result",
                             "jobs: failed-task",
                             "jobs: hook",
@@ -103,6 +104,7 @@ class UpgradeCheckIT {
                 .isLessThan(300);
         save("hook", "true", "'hook': {'secret': 'open', 'verify': 'token'}");
         save("hook-with-dedupe", "true", "'hook': {'secret': 'open', 'verify': 'token', 'dedupe': '1h'}");
+        save("pinned", "true", "'tags': {'dkron_version': '1.0.0:1'}");
         save("overlap", "true", "'overlap': 'skip'");
         save("request", "", "'timeout': '1m', 'executor': 'http', 'executor_config': {'url': 'http://127.0.0.1:1'}");
         save("container", "", "'timeout': '1m', 'executor': 'docker', 'executor_config': {'image': 'alpine'}");
