@@ -23,7 +23,7 @@ for (const language of ['js', 'ts']) {
             `./${fs.readdirSync(project.folder).find((name) => name.endsWith('.tgz'))}`,
         );
         const source = language === 'ts' ? shop + pipeline : shop.replace(': { id: number }', '');
-        project.write(`shop.${language}`, source.replace('App("shop")', `App("${project.name}")`));
+        project.write(`shop.${language}`, source.replace('App("webshop")', `App("${project.name}")`));
         project.write(`order.${language}`, order.replace('shop.ts', `shop.${language}`));
         await project.register(['node_modules/.bin/dkron-worker', `shop.${language}`]);
 

@@ -1,4 +1,4 @@
-"""Jobs and tasks as Python functions, run by the Dkron scheduler. The manual's page is docs/4-applications/python.md."""
+"""Jobs and tasks as Python functions, run by the Dkron scheduler. See docs/4-applications/python.md."""
 
 from dkron._app import App
 from dkron._errors import (
