@@ -49,7 +49,7 @@ class CompanyNetworkIT {
                         new PrintedCommands(folder, loopback.prefix(), CompanyNetworkIT::overheard)) {
             commands.run("docs/5-operations/clustering.md");
             commands.until("\"s1\" \"s2\" \"s3\" \"a1\" \"a2\"", MEMBERS);
-            aJobWithoutTagsRunsOnBothAgentsAndNoServer(commands);
+            aJobForAllNodesRunsOnBothAgentsAndNoServer(commands);
             aTeamReachesOnlyItsAgent(commands);
             aNodeWithoutTheKeyIsRefused(commands);
 
@@ -64,9 +64,10 @@ class CompanyNetworkIT {
         }
     }
 
-    private void aJobWithoutTagsRunsOnBothAgentsAndNoServer(PrintedCommands commands) throws Exception {
+    private void aJobForAllNodesRunsOnBothAgentsAndNoServer(PrintedCommands commands) throws Exception {
         Files.writeString(folder.resolve("whisper.yaml"), """
                 name: whisper
+                all_nodes: true
                 schedule: "@manually"
                 executor: shell
                 executor_config: {shell: "true", command: "echo secret-$((6 * 7))"}
