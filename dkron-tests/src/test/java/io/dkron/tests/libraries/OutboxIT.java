@@ -63,8 +63,8 @@ class OutboxIT {
     void afterAKillBetweenCommitAndSendTwoInstancesSendEveryChangeInItsOrder() throws Exception {
         killWhileItSends();
         assertThat(database.rows())
-                .as("all but the first row, which is superseded")
-                .isEqualTo(5 * ORDERS - 1);
+                .as("all rows, since even a superseded one stays until a server has its successor")
+                .isEqualTo(5 * ORDERS);
         List<Reminder> reminded = new CopyOnWriteArrayList<>();
         JobRegistry jobs = new JobRegistry().addTask("remind", Reminder.class, (payload, run) -> reminded.add(payload));
         DkronWorker.Builder settings =
