@@ -47,7 +47,7 @@ class OutboxTable:
     def changes_of(
         self, name: str, key: str, connection: BaseDatabaseWrapper | None = None
     ) -> list[tuple[Change, str | None]]:
-        """All rows of a task in their order, each with its refusal. Raises UnavailableError if it may work later."""
+        """All rows of a task in their order, each with its refusal. Raises UnavailableError if the table is locked."""
         query = "SELECT id, task_key, request, refusal FROM dkron_outbox WHERE task_key = %s AND app = %s AND name = %s"
         connection = connection or self.connection
         try:
@@ -55,9 +55,8 @@ class OutboxTable:
         except OperationalError as error:
             in_transaction = connection.connection is not None and not connection.autocommit
             is_busy = getattr(error.__cause__, "sqlite_errorname", "") == "SQLITE_BUSY"
-            if in_transaction or not (is_busy or connection.vendor == "postgresql"):
-                raise
-            connection.close_if_unusable_or_obsolete()
+            if in_transaction or not (is_busy or type(error.__cause__).__name__ == "LockNotAvailable"):
+                raise  # such as a wrong password, which a wait must not outlast silently
             raise UnavailableError(f"dkron_outbox cannot be read: {error}") from error
         # MySQL's default collation ignores case, and keys do not.
         return [(parse(row, name, key, request), refusal) for row, found, request, refusal in rows if found == key]
