@@ -24,6 +24,7 @@ import software.amazon.awssdk.services.dynamodb.model.TransactionCanceledExcepti
 final class PreviousBatch {
     private static final int KEYS_A_CALL = 12; // 24 items with their rows: DynamoDB takes 100, emulators of it 25
     private static final int MAX_REMEMBERED = 1_000;
+    private static final String IN_PROGRESS = "the last commit of another server is still in progress";
 
     private final DynamoDbClient client;
     private final Calls calls;
@@ -92,27 +93,36 @@ final class PreviousBatch {
      * already.
      */
     void await(String key, long version, Deadline deadline) {
-        for (int attempt = 1; ; attempt++) {
-            Map<String, AttributeValue> item = calls.repeat(
-                    "cannot be read",
-                    deadline,
-                    left -> client.getItem(request -> request.tableName(tables.items())
-                                    .key(Item.key(key))
-                                    .consistentRead(true)
-                                    .overrideConfiguration(Client.within(left)))
-                            .item());
-            boolean newest =
-                    item.containsKey(Item.VERSION) && item.get(Item.VERSION).n().equals(Long.toString(version));
-            if (!newest
-                    || !item.containsKey(Item.WRITTEN_WITH)
-                    || areThere(item.get(Item.WRITTEN_WITH).ss(), deadline)) {
-                return;
-            }
-            if (!Calls.pause(attempt, deadline)) {
-                throw failures.refusal(
-                        "the last commit of another server is still in progress; the next call waits again");
-            }
+        if (isVisible(key, version, deadline)) {
+            return;
         }
+        try {
+            for (int attempt = 1; Calls.pause(attempt, deadline); attempt++) {
+                if (isVisible(key, version, deadline)) {
+                    return;
+                }
+            }
+        } catch (StoreException e) {
+            // The last check gets only the time that is left, so its timeout alone would name the wrong cause.
+            throw failures.exception(IN_PROGRESS + ", and the last check failed", e.getCause());
+        }
+        throw failures.refusal(IN_PROGRESS + "; the next call waits again");
+    }
+
+    private boolean isVisible(String key, long version, Deadline deadline) {
+        Map<String, AttributeValue> item = calls.repeat(
+                "cannot be read",
+                deadline,
+                left -> client.getItem(request -> request.tableName(tables.items())
+                                .key(Item.key(key))
+                                .consistentRead(true)
+                                .overrideConfiguration(Client.within(left)))
+                        .item());
+        boolean newest =
+                item.containsKey(Item.VERSION) && item.get(Item.VERSION).n().equals(Long.toString(version));
+        return !newest
+                || !item.containsKey(Item.WRITTEN_WITH)
+                || areThere(item.get(Item.WRITTEN_WITH).ss(), deadline);
     }
 
     private boolean areThere(List<String> keys, Deadline deadline) {

@@ -98,6 +98,20 @@ class DynamoUnfinishedTest {
         }
     }
 
+    @Test
+    void theUnfinishedCommitIsNamedAlsoIfTheLastCheckRunsOutOfTime() {
+        try (StoreClient store = new DynamoConnector().open(request)) {
+            long first =
+                    committed(store, new Batch().expect(fence, Batch.ABSENT).put(fence, bytes("term 1")));
+            long half = halfWritten(first, 100_000);
+            gateway.hangAfterRefusal();
+            assertThat(store.commit(new Batch().expect(fence, half).put(fence, bytes("term 2"))))
+                    .isInstanceOfSatisfying(
+                            CommitResult.Failed.class,
+                            failed -> assertThat(failed.reason()).contains("in progress", "the last check failed"));
+        }
+    }
+
     /** A check of the store and a copy to another one commit nothing before they read. */
     @Test
     void aStoreThatIsOpenedShowsAllThatAServerLeftBehind() {

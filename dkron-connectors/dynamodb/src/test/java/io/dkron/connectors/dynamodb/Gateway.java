@@ -62,6 +62,7 @@ final class Gateway implements AutoCloseable {
     private final List<String> tokens = new ArrayList<>();
     private Optional<Scripted> everything = Optional.empty();
     private boolean readOnly;
+    private boolean hangsAfterRefusal;
     private int halving = -1;
     private Optional<HalfWritten> half = Optional.empty();
     private String stuck = "";
@@ -122,6 +123,11 @@ final class Gateway implements AutoCloseable {
      */
     synchronized void halve(int refusals) {
         halving = refusals;
+    }
+
+    /** Once the half-written transaction has caused a refusal, no call gets an answer. */
+    synchronized void hangAfterRefusal() {
+        hangsAfterRefusal = true;
     }
 
     /** Every call, of whatever kind, fails with this error from now on. */
@@ -213,6 +219,9 @@ final class Gateway implements AutoCloseable {
             return false;
         }
         if (half.get().refuses()) {
+            if (hangsAfterRefusal) {
+                everything = Optional.of(new Scripted(Fate.STUCK, 0, ""));
+            }
             answer(exchange, 400, cancelled("TransactionConflict").getBytes(UTF_8));
             return true;
         }
