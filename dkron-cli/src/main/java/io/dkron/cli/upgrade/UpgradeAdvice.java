@@ -1,17 +1,13 @@
 package io.dkron.cli.upgrade;
 
 /** A change that the upgrade makes, and what to do about it. In the order in which they are printed. */
-enum Advice {
+enum UpgradeAdvice {
     OLDER_NODE(
             "nodes", "These nodes are older than 1.0.0, and will be refused. Upgrade them after a stop of all nodes."),
     NO_CLUSTER_KEY(
             "nodes",
             "The cluster has no key, so an upgraded node on a network address or with a login does not start."
                     + " Set trusted-network on each node as you upgrade it, or stop all nodes and set encrypt."),
-    PLAIN_HTTP(
-            "server",
-            "A login opens the API to other machines only with HTTPS. If the servers have no certificate, as behind a proxy,"
-                    + " set allow-plain-http on each server."),
     LIMITED_EDITOR(
             "accounts",
             "Limited editors can no longer save jobs that run on a server. To allow that, give them"
@@ -62,7 +58,7 @@ enum Advice {
     private final String subjects;
     private final String text;
 
-    Advice(String subjects, String text) {
+    UpgradeAdvice(String subjects, String text) {
         this.subjects = subjects;
         this.text = text;
     }

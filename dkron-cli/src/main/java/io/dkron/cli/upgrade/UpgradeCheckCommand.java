@@ -28,8 +28,9 @@ public final class UpgradeCheckCommand extends ApiCommand {
     protected int run(ApiClient api) {
         Map<String, Object> status = api.ask(Call.get("/v1")).object();
         String version = Fields.text(Fields.object(status, "agent"), "version");
-        if (!version.equals(Findings.CHECKED_VERSION)) {
-            failed("this checks a server of " + Findings.CHECKED_VERSION + ", but this one runs " + Safe.text(version));
+        if (!version.equals(UpgradeFindings.CHECKED_VERSION)) {
+            failed("this checks a server of " + UpgradeFindings.CHECKED_VERSION + ", but this one runs "
+                    + Safe.text(version));
             return FAILED;
         }
         Map<String, Object> caller = api.ask(Call.get("/v1/account")).object();
@@ -39,32 +40,31 @@ public final class UpgradeCheckCommand extends ApiCommand {
             return FAILED;
         }
 
-        Findings findings = new Findings();
+        UpgradeFindings findings = new UpgradeFindings();
         boolean hasKey = Fields.text(Fields.object(status, "serf"), "encrypted").equals("true");
         findings.checkMembers(list(api, "/v1/members"), hasKey, hasLogin);
         if (hasLogin) {
             checkAccess(api, findings);
         }
         checkJobs(api, findings);
-        list(api, "/v1/apps").forEach(app -> findings.add(Advice.APPLICATION, Fields.text(app, "name"), true));
+        list(api, "/v1/apps").forEach(app -> findings.add(UpgradeAdvice.APPLICATION, Fields.text(app, "name"), true));
         print(findings);
         return findings.all().isEmpty() ? OK : FAILED;
     }
 
-    private static void checkAccess(ApiClient api, Findings findings) {
-        findings.add(Advice.PLAIN_HTTP, api.endpoint().base().toString(), true);
+    private static void checkAccess(ApiClient api, UpgradeFindings findings) {
         list(api, "/v1/users").forEach(user -> findings.checkAccount(Fields.text(user, "name"), user));
         list(api, "/v1/tokens").forEach(token -> findings.checkAccount("token:" + Fields.text(token, "name"), token));
         for (Map<String, Object> secret : list(api, "/v1/secrets")) {
             findings.add(
-                    Advice.OPEN_SECRET,
+                    UpgradeAdvice.OPEN_SECRET,
                     Fields.text(secret, "name"),
                     Fields.list(secret, "jobs").isEmpty());
         }
     }
 
     /** A job that is deleted meanwhile is left out. */
-    private static void checkJobs(ApiClient api, Findings findings) {
+    private static void checkJobs(ApiClient api, UpgradeFindings findings) {
         List<Map<String, Object>> jobs = list(api, "/v1/jobs");
         findings.checkJobs(jobs);
         for (Map<String, Object> job : jobs) {
@@ -83,7 +83,7 @@ public final class UpgradeCheckCommand extends ApiCommand {
         return api.ask(Call.get(path)).objects();
     }
 
-    private void print(Findings findings) {
+    private void print(UpgradeFindings findings) {
         findings.all().forEach((advice, names) -> {
             out().println(advice.text());
             out().println("    " + advice.subjects() + ": " + Safe.text(String.join(", ", names)));

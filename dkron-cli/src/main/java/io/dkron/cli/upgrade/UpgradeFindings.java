@@ -19,19 +19,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Decides which advice applies to the objects that the API of 1.0.0 returns, and collects their names. Does no I/O. */
-final class Findings {
+final class UpgradeFindings {
     static final String CHECKED_VERSION = "1.0.0";
 
     private static final Set<String> REQUESTS = Set.of("http", "grpc", "kafka", "nats", "rabbitmq", "gcppubsub");
     private static final Set<String> CONTAINERS = Set.of("docker", "kubernetes");
 
-    private final Map<Advice, SortedSet<String>> names = new EnumMap<>(Advice.class);
+    private final Map<UpgradeAdvice, SortedSet<String>> names = new EnumMap<>(UpgradeAdvice.class);
 
-    Map<Advice, SortedSet<String>> all() {
+    Map<UpgradeAdvice, SortedSet<String>> all() {
         return Collections.unmodifiableMap(names);
     }
 
-    void add(Advice advice, String name, boolean applies) {
+    void add(UpgradeAdvice advice, String name, boolean applies) {
         if (applies) {
             names.computeIfAbsent(advice, _ -> new TreeSet<>()).add(name);
         }
@@ -45,9 +45,9 @@ final class Findings {
         for (Map<String, Object> member : members) {
             String name = Fields.text(member, "Name");
             boolean isLocal = Fields.text(member, "Addr").matches("127\\..*|::1|0:0:0:0:0:0:0:1");
-            add(Advice.NO_CLUSTER_KEY, name, !hasKey && members.size() > 1 && (hasLogin || !isLocal));
+            add(UpgradeAdvice.NO_CLUSTER_KEY, name, !hasKey && members.size() > 1 && (hasLogin || !isLocal));
             add(
-                    Advice.OLDER_NODE,
+                    UpgradeAdvice.OLDER_NODE,
                     name,
                     Fields.text(Fields.object(member, "Tags"), "dkron_version").equals("1.0.0-SNAPSHOT"));
         }
@@ -60,7 +60,7 @@ final class Findings {
                 .filter(grant -> grant.role().covers(Role.EDIT))
                 .toList();
         add(
-                Advice.LIMITED_EDITOR,
+                UpgradeAdvice.LIMITED_EDITOR,
                 name,
                 !edits.isEmpty() && (hasNodeLimit || edits.stream().noneMatch(Grant::unrestricted)));
     }
@@ -70,16 +70,19 @@ final class Findings {
                 .map(job -> Fields.text(Fields.object(job, "metadata"), PipelineHead.KEY))
                 .filter(name -> !name.isEmpty())
                 .collect(Collectors.toSet());
-        pipelines.forEach(name -> add(Advice.PIPELINE, name, true));
+        pipelines.forEach(name -> add(UpgradeAdvice.PIPELINE, name, true));
         for (Map<String, Object> job : jobs) {
             String name = Fields.text(job, "name");
-            add(Advice.PIPELINE_NAME, name, pipelines.contains(name));
-            add(Advice.VERSION_TAG, name, selectsByVersion(Fields.object(job, "tags")));
-            add(Advice.OVERLAP, name, !Fields.text(job, "overlap").isEmpty());
-            add(Advice.JOIN_BY_PERIOD, name, !Fields.text(job, "join_period").isEmpty());
+            add(UpgradeAdvice.PIPELINE_NAME, name, pipelines.contains(name));
+            add(UpgradeAdvice.VERSION_TAG, name, selectsByVersion(Fields.object(job, "tags")));
+            add(UpgradeAdvice.OVERLAP, name, !Fields.text(job, "overlap").isEmpty());
+            add(
+                    UpgradeAdvice.JOIN_BY_PERIOD,
+                    name,
+                    !Fields.text(job, "join_period").isEmpty());
             Map<String, Object> hook = Fields.object(job, "hook");
             add(
-                    Advice.REPEATED_DELIVERY,
+                    UpgradeAdvice.REPEATED_DELIVERY,
                     name,
                     Fields.text(hook, "verify").equals("token")
                             && Fields.text(hook, "dedupe").isEmpty());
@@ -97,19 +100,19 @@ final class Findings {
             String executor = Fields.text(job, "executor");
             Map<String, Object> config = Fields.object(job, "executor_config");
             add(
-                    Advice.REQUEST_TIMEOUT,
+                    UpgradeAdvice.REQUEST_TIMEOUT,
                     name,
                     REQUESTS.contains(executor)
                             && Fields.text(config, "timeout").isEmpty());
             add(
-                    Advice.START_TIMEOUT,
+                    UpgradeAdvice.START_TIMEOUT,
                     name,
                     CONTAINERS.contains(executor)
                             && Fields.text(config, "start_timeout").isEmpty());
         }
         Duration first = duration(job, "retry_delay").orElse(Duration.ZERO);
         add(
-                Advice.RETRY_DELAY,
+                UpgradeAdvice.RETRY_DELAY,
                 name,
                 first.compareTo(duration(job, "retry_max_delay").orElse(first)) > 0);
     }
@@ -130,13 +133,13 @@ final class Findings {
             boolean wasCut =
                     Fields.strings(execution, "processor_errors").stream().anyMatch(line -> line.startsWith("result:"));
             add(
-                    Advice.INVALID_RESULT,
+                    UpgradeAdvice.INVALID_RESULT,
                     name,
                     wasCut || result.values().stream().anyMatch(value -> value.contains("***")));
             if (hasFollowers && !result.isEmpty()) {
                 Map<String, String> first =
                         resultsByGroup.computeIfAbsent(Fields.number(execution, "group"), _ -> result);
-                add(Advice.DIFFERING_RESULTS, name, !first.equals(result));
+                add(UpgradeAdvice.DIFFERING_RESULTS, name, !first.equals(result));
             }
         }
     }
@@ -144,10 +147,10 @@ final class Findings {
     /** @param page a page of the job's successful tasks */
     void checkTasks(String job, Map<String, Object> page) {
         add(
-                Advice.FAILED_TASKS,
+                UpgradeAdvice.FAILED_TASKS,
                 job,
                 !Fields.number(Fields.object(page, "counts"), "failed").equals("0"));
         List<Map<String, Object>> tasks = Fields.objects(Fields.list(page, "tasks"));
-        add(Advice.INVALID_RESULT, job, tasks.stream().anyMatch(task -> Fields.flag(task, "result_omitted")));
+        add(UpgradeAdvice.INVALID_RESULT, job, tasks.stream().anyMatch(task -> Fields.flag(task, "result_omitted")));
     }
 }

@@ -61,6 +61,23 @@ class DkronCommandTest {
     }
 
     @Test
+    void theCheckOfANodeAsksForHttpsOnlyWhileALoginLacksIt(@TempDir Path folder) {
+        String data = "--data-dir=" + folder;
+
+        assertThat(run("upgrade-check", "node", "--server=true", data, "--require-login=true"))
+                .isEqualTo(1);
+        assertThat(out.toString()).contains("--allow-plain-http");
+        assertThat(run(
+                        "upgrade-check",
+                        "node",
+                        "--server=true",
+                        data,
+                        "--require-login=true",
+                        "--allow-plain-http=true"))
+                .isZero();
+    }
+
+    @Test
     void anUnknownCommandEndsWithTwo() {
         assertThat(run("frob")).isEqualTo(2);
         assertThat(err.toString()).contains("frob");

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The findings that need several nodes. {@code UpgradeCheckIT} has the others. */
-class FindingsTest {
-    private final Findings findings = new Findings();
+class UpgradeFindingsTest {
+    private final UpgradeFindings findings = new UpgradeFindings();
 
     @ParameterizedTest
     @CsvSource({
@@ -28,7 +28,7 @@ class FindingsTest {
 
         findings.checkMembers(objects(members.formatted(address, state)), key, login);
 
-        assertThat(findings.all().containsKey(Advice.NO_CLUSTER_KEY)).isEqualTo(needs);
+        assertThat(findings.all().containsKey(UpgradeAdvice.NO_CLUSTER_KEY)).isEqualTo(needs);
     }
 
     @Test
@@ -42,7 +42,7 @@ class FindingsTest {
         findings.checkExecutions(jobs.get(1), objects(executions.formatted(2)));
         findings.checkExecutions(jobs.get(2), objects(executions.formatted(1)));
 
-        assertThat(findings.all().get(Advice.DIFFERING_RESULTS)).containsExactly("one-run");
+        assertThat(findings.all().get(UpgradeAdvice.DIFFERING_RESULTS)).containsExactly("one-run");
     }
 
     private static List<Map<String, Object>> objects(String json) {

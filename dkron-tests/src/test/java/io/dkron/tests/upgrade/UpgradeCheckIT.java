@@ -59,7 +59,6 @@ class UpgradeCheckIT {
                             .map(String::strip))
                     .as(outcome.output())
                     .containsExactly(
-                            "server: " + server.url(),
                             "accounts: token:limited",
                             "secrets: open",
                             "jobs: pinned",
