@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 /** Generates the manual's table from {@link RunClass}. With {@code -Ddkron.write=true} it rewrites the page. */
 class RunClassTableTest {
     private static final Path PAGE = Path.of("../docs/6-reference/runs.md");
-    private static final String HEADER = "| a run | regular | rerun | backfill | task |\n|---|---|---|---|---|\n";
+    private static final String HEADER =
+            "| a run | regular | rerun | backfill | task or item | step of a pipeline's task |\n|---|---|---|---|---|---|\n";
     private static final long GROUP = 1;
 
     /** Each variant differs from it in one way, and names the cells that it changes. */
@@ -80,6 +81,11 @@ class RunClassTableTest {
                     each -> each.retainedWith().text() + " runs"));
 
     private record Variant(String condition, Job job) {}
+
+    @Test
+    void everyClassHasAHeading() {
+        assertThat(HEADER.lines()).allMatch(line -> line.split("\\|").length == RunClass.values().length + 2);
+    }
 
     @Test
     void theManualShowsTheTable() throws IOException {

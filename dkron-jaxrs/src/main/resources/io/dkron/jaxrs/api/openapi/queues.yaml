@@ -180,7 +180,7 @@ components:
           type: array
           items: {type: string}
           description: >-
-            overlap, previous-day, pool:NAME, nodes, workers, suspension (runs of backfills and webhooks), disabled (of backfills) or
+            overlap, previous-day, pool:NAME, nodes, workers, suspension or disabled (both for runs of backfills and webhooks), or
             quarantine
         previous_day: {type: string, description: "with after_previous, the date or instant that it waits for, while that is not done"}
         repair_command: {type: string, description: the command that repairs previous_day; absent while that day is under way}
