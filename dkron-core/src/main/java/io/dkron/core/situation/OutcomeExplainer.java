@@ -190,9 +190,10 @@ record OutcomeExplainer(JobFacts facts, TimeFormatter times) {
         JobDefinition definition = job.definition();
         List<SituationReason> reasons = new ArrayList<>();
         if (WorkerTarget.isRetired(definition)) {
-            reasons.add(new SituationReason(RETIRED, "Retired: its application no longer has the method.")
-                    .withAdvice("Deploy the method again, or "
-                            + (definition.takesTasks() ? "cancel its tasks and " : "") + "delete the job."));
+            reasons.add(
+                    new SituationReason(RETIRED, "Retired: the newest deployment of its application lacks the method.")
+                            .withAdvice("Deploy the method again, or "
+                                    + (definition.takesTasks() ? "cancel its tasks and " : "") + "delete the job."));
         }
         if (definition.disabled()) {
             reasons.add(new SituationReason(DISABLED, "The job is disabled.")

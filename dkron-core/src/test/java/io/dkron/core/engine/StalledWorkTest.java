@@ -320,6 +320,50 @@ class StalledWorkTest extends StallBench {
     }
 
     @Test
+    void aScheduleThatAnotherProgramOfTheSameNameHasRetiredIsReportedOnceADeploymentWouldBeOver() {
+        runs.worker.register("", "{'name':'mail'," + RunBench.DAILY + "}");
+        WorkerBench other = new WorkerBench(bench, "w2");
+        other.register("", "{'name':'sms'}");
+        Outcome restarted = runs.worker.register("", "{'name':'mail'," + RunBench.DAILY + "}");
+        assertThat(WorkerBench.texts(WorkerBench.body(restarted), "problems"))
+                .singleElement()
+                .asString()
+                .startsWith("job shop-mail is retired, but worker w (no version) still declares it");
+        liveBoth(other, 14 * 60);
+        assertThat(notices()).isEmpty();
+
+        liveBoth(other, 80);
+        assertThat(headlines())
+                .singleElement()
+                .asString()
+                .contains("shop-mail has runs that cannot start: it is retired, but worker w (");
+
+        runs.worker.leave();
+        other.live(10);
+        assertThat(stall("shop-mail")).isEmpty();
+    }
+
+    @Test
+    void tasksThatAnotherProgramOfTheSameNameHasRetiredAreReportedWithThatCause() {
+        runs.worker.send(WorkerRequest.Kind.REGISTER, "{'tasks':true,'jobs':[{'name':'mail','tasks':{}}]}");
+        WorkerBench other = new WorkerBench(bench, "w2");
+        other.register("", "{'name':'sms'}");
+        runs.queue.ask(request -> new Event.ChangeTasks(
+                bench.now, request, new JobName("shop-mail"), TaskFixture.adding(false, "'key':'a'")));
+
+        liveBoth(other, 80);
+
+        assertThat(stall("shop-mail").orElseThrow()).contains("due tasks", "another application name than shop");
+    }
+
+    private void liveBoth(WorkerBench other, int seconds) {
+        for (int i = 0; i < seconds; i += 10) {
+            runs.worker.live(5);
+            other.live(5);
+        }
+    }
+
+    @Test
     void aBackfillOfARetiredJobIsReported() {
         runs.worker.register("1", "{'name':'mail'," + RunBench.DAILY + "}");
         runs.backfill("shop-mail", 20, false);

@@ -39,6 +39,9 @@ final class MissingTargetDetector implements RunListener {
     private static final Set<MissedFirings.Reason> DROPPED = EnumSet.of(
             MissedFirings.Reason.NO_TARGET, MissedFirings.Reason.QUEUE_TIMEOUT, MissedFirings.Reason.QUEUE_FULL);
 
+    /** Old workers declare a removed job for as long as a rolling deployment takes, which is no fault. */
+    private static final Duration DEPLOYMENT_TIME = Duration.ofMinutes(15);
+
     private final Duration lostAfter;
     private final MissingTargetRule rule;
     private final RunAdmission admission;
@@ -93,7 +96,8 @@ final class MissingTargetDetector implements RunListener {
 
     /** When each job's wait is, or was, too long. */
     Stream<Instant> limits() {
-        return waitingSince.values().stream().map(since -> since.plus(lostAfter));
+        return waitingSince.values().stream()
+                .flatMap(since -> Stream.of(since.plus(lostAfter), since.plus(DEPLOYMENT_TIME)));
     }
 
     Optional<StallFinding> check(JobEntry entry, Instant now) {
@@ -108,7 +112,8 @@ final class MissingTargetDetector implements RunListener {
         }
         Instant since = waitingSince.computeIfAbsent(entry.name(), job -> now);
         JobWatch watch = entry.state().watch();
-        boolean stalled = !now.isBefore(since.plus(lostAfter))
+        Duration limit = waiting.equals(Set.of(Work.DISPUTED_RUNS)) ? DEPLOYMENT_TIME : lostAfter;
+        boolean stalled = !now.isBefore(since.plus(limit))
                 && (watch.isOpen(Alert.Kind.WORK_STALLED)
                         || !waiting.stream().allMatch(work -> isReported(work, watch)));
         return stalled ? Optional.of(rule.describe(entry, waiting, now)) : Optional.empty();
@@ -124,6 +129,7 @@ final class MissingTargetDetector implements RunListener {
                                         && !WorkerClaim.mayHaveStarted(run)
                                         && !CompositeRun.is(run));
             case BOUND_RUN -> rule.boundRuns(entry, now).findAny().isPresent();
+            case DISPUTED_RUNS -> rule.hasDisputedRuns(entry.definition());
             case BACKFILL -> backfills.wantsMore(entry.name());
             case RUNS ->
                 admission.hasWaitingRuns(entry.name())
@@ -143,7 +149,7 @@ final class MissingTargetDetector implements RunListener {
                 || switch (work) {
                     case RUNS -> watch.isOpen(Alert.Kind.START_WITHIN);
                     case TASKS -> watch.isOpen(Alert.Kind.TASKS_LATE);
-                    case BACKFILL, BOUND_RUN -> false;
+                    case BACKFILL, BOUND_RUN, DISPUTED_RUNS -> false;
                 };
     }
 

@@ -31,7 +31,9 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
         TASKS("due tasks"),
         BACKFILL("a backfill"),
         /** An execution that no other node may take, such as a retry. */
-        BOUND_RUN("a run");
+        BOUND_RUN("a run"),
+        /** The schedule or parents of a retired job that a live worker still declares. */
+        DISPUTED_RUNS("runs");
 
         private final String text;
 
@@ -57,7 +59,7 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
             return EnumSet.noneOf(Work.class);
         }
         if (WorkerTarget.isRetired(job)) { // its runs are cancelled, and do not wait
-            return EnumSet.of(Work.TASKS, Work.BACKFILL);
+            return EnumSet.of(Work.TASKS, Work.BACKFILL, Work.DISPUTED_RUNS);
         }
         if (!hasTarget(job, false)) {
             return EnumSet.allOf(Work.class);
@@ -65,6 +67,10 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
         return takesNoTasks(job) || !hasTarget(job, true)
                 ? EnumSet.of(Work.TASKS, Work.BOUND_RUN)
                 : EnumSet.of(Work.BOUND_RUN);
+    }
+
+    boolean hasDisputedRuns(JobDefinition job) {
+        return job.startsByItself() && applications.dispute(job).isPresent();
     }
 
     /** The executions that wait for one certain node, which is missing. */
@@ -108,6 +114,14 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
                 .collect(Collectors.joining(" and ", "has ", " that cannot start: "));
         String tail = LostRunText.seeExplain(job.name());
         Optional<WorkerTarget> method = WorkerTarget.of(job);
+        Optional<String> dispute = applications.dispute(job);
+        if (dispute.isPresent()) {
+            return new StallFinding(
+                    head + "it " + dispute.get() + tail,
+                    Set.of("deployments "
+                            + WorkerTarget.declaring(job).orElseThrow().app()),
+                    false);
+        }
         if (WorkerTarget.isRetired(job) || (takesNoTasks(job) && waiting.equals(Set.of(Work.TASKS)))) {
             String cause =
                     WorkerTarget.isRetired(job) ? "its method was removed" : "it is no longer declared with tasks";

@@ -54,7 +54,7 @@ public final class StallMonitor implements LeaderTask {
     private final MissingTargetDetector missing;
     private final RunAdmission admission;
     private final SharedAlertNotifier notifier;
-    private final Set<JobName> watched = new HashSet<>(); // they have executions or the alert
+    private final Set<JobName> watched = new HashSet<>(); // they have executions or the alert, or are retired
     private final Map<JobName, StallFinding> reported = new HashMap<>();
     private final Set<JobName> edited = new HashSet<>(); // since their alert was last reported
     private final Instant firstScan;
@@ -117,7 +117,9 @@ public final class StallMonitor implements LeaderTask {
     }
 
     private void watch(JobEntry entry) {
-        if (!entry.groups().isEmpty() || entry.state().watch().isOpen(KIND)) {
+        if (!entry.groups().isEmpty()
+                || entry.state().watch().isOpen(KIND)
+                || WorkerTarget.isRetired(entry.definition())) {
             watched.add(entry.name());
         } else if (!reported.containsKey(entry.name())) {
             watched.remove(entry.name());

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.worker;
 
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.worker.Deployment;
@@ -75,6 +76,25 @@ final class Application {
     Optional<Deployment> deployment(String digest) {
         return Optional.ofNullable(byDeployment.get(digest))
                 .map(group -> group.iterator().next().deployment);
+    }
+
+    /** Says which live worker declares a job that is retired, as happens when two programs use one application name. */
+    Optional<String> dispute(JobDefinition job) {
+        return WorkerTarget.declaring(job)
+                .filter(any -> WorkerTarget.isRetired(job))
+                .flatMap(target -> representatives().stream()
+                        .filter(worker -> worker.has(target.method()))
+                        .findFirst())
+                .map(worker -> "is retired, but worker " + worker.id + " ("
+                        + (worker.deployment.version().isEmpty()
+                                ? "no version"
+                                : "version " + worker.deployment.version())
+                        + ") still declares it. Stop that worker if it is outdated, or else give its program another"
+                        + " application name than " + name + ".");
+    }
+
+    Stream<String> disputes(Stream<JobDefinition> jobs) {
+        return jobs.flatMap(job -> dispute(job).map(text -> "job " + job.name() + " " + text).stream());
     }
 
     boolean servesTasks(WorkerTarget target) {

@@ -11,6 +11,7 @@ import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.queue.RunKind;
 import io.dkron.core.queue.WaitReason;
@@ -100,6 +101,11 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
                                 && (!forTasks || app.takesTasks(worker, target.method()))
                                 && (worker.givenUp < worker.slots
                                         || !app.claimedBy(worker.id).isEmpty())));
+    }
+
+    /** Says which live worker declares the job although it is retired, and what helps. */
+    public Optional<String> dispute(JobDefinition job) {
+        return WorkerTarget.declaring(job).flatMap(target -> find(target.app())).flatMap(app -> app.dispute(job));
     }
 
     @Override

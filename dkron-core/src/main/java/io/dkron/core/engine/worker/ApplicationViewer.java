@@ -62,9 +62,7 @@ final class ApplicationViewer {
         boolean seesAll = caller.mayAlways(Role.READ) || app.problems.isEmpty();
         List<String> problems =
                 new ArrayList<>(seesAll ? app.problems : List.of("some declarations could not be applied"));
-        visible.stream()
-                .filter(WorkerTarget::isRetired)
-                .forEach(job -> stillDeclared(app, job).ifPresent(problems::add));
+        app.disputes(visible.stream()).forEach(problems::add);
         return Optional.of(new ApplicationStatus(
                 app.name,
                 history.version(),
@@ -73,19 +71,6 @@ final class ApplicationViewer {
                 runs.stream().filter(run -> run.claimedBy.isEmpty()).count(),
                 claimed(app, runs),
                 problems));
-    }
-
-    private static Optional<String> stillDeclared(Application app, JobDefinition retired) {
-        String method = WorkerTarget.declaring(retired).orElseThrow().method();
-        return app.representatives().stream()
-                .filter(worker -> worker.has(method))
-                .findFirst()
-                .map(worker -> {
-                    String version = worker.deployment.version();
-                    return "job " + retired.name() + " is retired, but worker " + worker.id + " ("
-                            + (version.isEmpty() ? "no version" : "version " + version)
-                            + ") still declares it; methods add up only within one stated version";
-                });
     }
 
     private List<LiveWorker> workers(Application app, DeploymentHistory history) {

@@ -161,6 +161,14 @@ final class DeploymentHandler {
         return history(app.name).applies(worker.deployment);
     }
 
+    /** Why declarations of this deployment do not apply, for the log of its worker. */
+    List<String> problems(Application app, Deployment deployment) {
+        return history(app.name).applies(deployment)
+                ? app.problems
+                : app.disputes(deployment.jobs().stream().flatMap(job -> declarer.owned(job).stream()))
+                        .toList();
+    }
+
     /** The deployment has lost its last worker. */
     void ended(Application app, Deployment deployment) {
         app.outdated |= history(app.name).applies(deployment)

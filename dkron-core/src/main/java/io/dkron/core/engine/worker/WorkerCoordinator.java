@@ -148,7 +148,7 @@ public final class WorkerCoordinator implements LeaderTask, RunListener {
         if (isFirstOfItsKind) {
             admission.membersChanged();
         }
-        return new Outcome.Reply(new WorkerReply.Registered(ruling, ruling ? app.problems : List.of()));
+        return new Outcome.Reply(new WorkerReply.Registered(ruling, deployments.problems(app, worker.deployment)));
     }
 
     private Optional<Outcome> noRoom(Caller caller, String name, boolean newWorker, long newBytes) {

@@ -71,7 +71,7 @@ paths:
                 type: object
                 properties:
                   ruling: {type: boolean, description: whether these declarations apply}
-                  problems: {type: array, items: {type: string}, description: what could not be applied}
+                  problems: {type: array, items: {type: string}, description: "what could not be applied, such as a job that a newer deployment has retired"}
         default: {$ref: '#/components/responses/Problem'}
     delete:
       operationId: removeWorker
@@ -275,7 +275,7 @@ components:
         scheduled_date:
           type: string
           format: date
-          description: the date of scheduled_at in timezone; older servers send none
+          description: the date of scheduled_at in timezone
         timezone: {type: string}
         traceparent:
           type: string
