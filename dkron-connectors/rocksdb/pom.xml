@@ -36,6 +36,8 @@
                             <includeArtifactIds>rocksdbjni</includeArtifactIds>
                             <includes>org/**,*-linux64*,*-linux-*,*-osx-*</includes>
                             <outputDirectory>${project.build.outputDirectory}</outputDirectory>
+                            <!-- Deleted together with the classes. A marker without them would give an empty jar. -->
+                            <markersDirectory>${project.build.directory}/maven-status/unpacked</markersDirectory>
                         </configuration>
                     </execution>
                 </executions>

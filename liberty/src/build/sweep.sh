@@ -7,6 +7,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 for classes in */target/classes dkron-connectors/*/target/classes; do
     [ -d "$classes" ] || continue
     module=${classes%/target/classes}
+    [ -d "$module/src/main/java" ] || continue # its classes are unpacked from a library
     while IFS= read -r class; do
         class=${class#./}
         source=${class%.class}.java
