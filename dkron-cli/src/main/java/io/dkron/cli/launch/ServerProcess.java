@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  */
 final class ServerProcess {
     private static final String NAME = "dkron";
+    private static final int MAX_TRAINING_MINUTES = 5;
 
     private final Settings settings;
     private final List<String> warnings;
@@ -100,6 +102,10 @@ final class ServerProcess {
         Signals.onReload(() -> reloading.reload(fresh -> ProcessBridge.reload(fresh.toProperties())));
         EmbeddedLiberty liberty = new EmbeddedLiberty(home.resolve("wlp"), user, output, NAME);
         try {
+            boolean trains = Boolean.getBoolean("dkron.train");
+            if (trains) { // a build or a package's installation waits for it, and nobody reads its log meanwhile
+                end.completeOnTimeout(1, MAX_TRAINING_MINUTES, TimeUnit.MINUTES);
+            }
             liberty.start(endpoints.variables());
             CompletableFuture.anyOf(started, end).get();
             if (started.isDone()) {
@@ -107,7 +113,7 @@ final class ServerProcess {
             }
             if (started.isDone() && new ReadinessWaiter(started.get(), this::waiting, System::nanoTime).await(end)) {
                 console.info(readyLine(endpoints, data.path()));
-                if (Boolean.getBoolean("dkron.train")) {
+                if (trains) {
                     Training.run(endpoints.url(), training);
                     end.complete(0);
                 } else {
