@@ -14,7 +14,7 @@ SOURCES = ("dkron-cli/src/main/java/io/Main.java", "dkron-core/src/main/java/io/
 
 
 class SweepTest(unittest.TestCase):
-    def test_only_classes_whose_source_was_removed_are_deleted(self):
+    def test_only_classes_whose_source_was_removed_are_deleted(self) -> None:
         root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         for name in (SCRIPT, CURRENT, OUTDATED, UNPACKED, *SOURCES):
             (root / name).parent.mkdir(parents=True, exist_ok=True)
