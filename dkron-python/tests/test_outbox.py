@@ -12,7 +12,7 @@ import django
 import pytest
 from django.conf import settings
 from django.core.management import call_command
-from django.db import connections, transaction
+from django.db import OperationalError, connections, transaction
 from support import PATIENCE, until
 
 import dkron
@@ -155,6 +155,14 @@ def test_a_row_from_another_writer_needs_only_a_payload_and_a_bad_one_blocks_not
     assert b"0.1234567890123456789" in stored
     with pytest.raises(dkron.ApiError, match="was refused.*colour"):
         OutboxBackend(outbox.table, outbox.servers, outbox.servers).find("ship", "unknown-field")
+
+
+def test_a_refused_login_is_no_outage_that_a_wait_would_outlast(databases):
+    stranger = connections["postgres"].copy()
+    stranger.settings_dict["USER"] = "stranger"
+
+    with pytest.raises(OperationalError, match="stranger"):
+        OutboxTable("shop", "postgres").changes_of("ship", "order-17", stranger)
 
 
 def test_the_rows_of_a_missing_job_wait_and_block_no_other(outbox):
