@@ -193,7 +193,8 @@ record OutcomeExplainer(JobFacts facts, TimeFormatter times) {
             reasons.add(
                     new SituationReason(RETIRED, "Retired: the newest deployment of its application lacks the method.")
                             .withAdvice("Deploy the method again, or "
-                                    + (definition.takesTasks() ? "cancel its tasks and " : "") + "delete the job."));
+                                    + (definition.takesTasks() ? "cancel its tasks and " : "")
+                                    + "delete the job. If a running worker still has the method, see: dkron app list"));
         }
         if (definition.disabled()) {
             reasons.add(new SituationReason(DISABLED, "The job is disabled.")

@@ -353,7 +353,15 @@ class StalledWorkTest extends StallBench {
 
         liveBoth(other, 80);
 
-        assertThat(stall("shop-mail").orElseThrow()).contains("due tasks", "another application name than shop");
+        assertThat(stall("shop-mail").orElseThrow())
+                .contains("due tasks", "give the newer one its own application name");
+        other.leave();
+        runs.worker.live(1);
+
+        assertThat(runs.worker.offers(runs.worker.poll(1)))
+                .singleElement()
+                .asString()
+                .startsWith("shop-mail/");
     }
 
     private void liveBoth(WorkerBench other, int seconds) {

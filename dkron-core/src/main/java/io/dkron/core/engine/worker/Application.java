@@ -89,8 +89,8 @@ final class Application {
                         + (worker.deployment.version().isEmpty()
                                 ? "no version"
                                 : "version " + worker.deployment.version())
-                        + ") still declares it. Stop that worker if it is outdated, or else give its program another"
-                        + " application name than " + name + ".");
+                        + ") still declares it. Stop that worker if it is outdated. If the newer deployment of " + name
+                        + " is another program, give the newer one its own application name.");
     }
 
     Stream<String> disputes(Stream<JobDefinition> jobs) {
