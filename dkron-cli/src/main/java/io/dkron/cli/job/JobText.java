@@ -4,6 +4,7 @@ import io.dkron.cli.client.Fields;
 import io.dkron.cli.file.JobParents;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.When;
+import io.dkron.core.job.PipelineHead;
 import io.dkron.core.job.SafeDefaults;
 import io.dkron.core.job.WorkerTarget;
 import java.time.Instant;
@@ -106,8 +107,11 @@ public final class JobText {
         return schedule.isEmpty() ? "-" : Safe.text(schedule) + (zone.isEmpty() ? "" : " " + Safe.text(zone));
     }
 
-    /** The tags, such as {@code role=web:1,dc=dc1}, or {@code all}. */
+    /** The tags, such as {@code role=web:1,dc=dc1}, or {@code all}. A pipeline's head runs on no node. */
     String targets(Map<String, Object> job) {
+        if (Fields.text(job, "executor").equals(PipelineHead.EXECUTOR)) {
+            return "-";
+        }
         String app = Fields.texts(job, "executor_config").get("app");
         return Fields.text(job, "executor").equals(WorkerTarget.EXECUTOR) && app != null
                 ? Safe.text("app:" + app)
