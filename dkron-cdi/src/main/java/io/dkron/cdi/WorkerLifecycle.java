@@ -66,7 +66,7 @@ class WorkerLifecycle {
 
     private static DkronWorker.Builder configured(Instance<ExecutorService> executors) {
         DkronWorker.Builder builder = DkronWorker.fromSettings(Environment::setting);
-        managedExecutor(executors).ifPresent(builder::executor);
+        managedExecutor(executors).map(FallbackExecutor::new).ifPresent(builder::executor);
         return builder;
     }
 
