@@ -190,13 +190,14 @@ class WindowsIT {
 
     @Test
     void aProgramGetsItsArgumentsAndInputUnchanged() throws IOException {
-        Files.writeString(
+        Path source = Files.writeString(
                 wine.drive("Show.java"),
                 "class Show { public static void main(String[] a) throws Exception { System.out.println(String.join(\"|\", a)); System.in.transferTo(System.out); } }");
+        Command.run(Path.of(System.getProperty("java.home"), "bin", "javac").toString(), source.toString());
         String value = "a\" & \\\"b %OS% \\";
         ObjectNode job = job(
                 "program",
-                "\"C:\\Program Files\\jdk\\bin\\java\" C:\\Show.java 'C:\\a b\\' '' * € ${param:v}",
+                "\"C:\\Program Files\\jdk\\bin\\java\" -XX:-PrintWarnings -cp C:/ Show 'C:\\a b\\' '' * € ${param:v}",
                 "shell",
                 "false",
                 "payload",

@@ -33,6 +33,8 @@ final class Wine implements AutoCloseable {
                 "mscoree,mshtml=",
                 "LC_ALL",
                 "C.UTF-8",
+                "DKRON_JAVA_OPTS",
+                "-XX:-PrintWarnings", // Wine 8 lacks processor groups, and Java would say so in each command's output
                 "JAVA_HOME",
                 "C:\\Program Files\\jdk");
         assertThat(run("exit 0").exit()).isZero();
